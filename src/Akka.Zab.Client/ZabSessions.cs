@@ -23,7 +23,8 @@ namespace Akka.Zab.Client;
 /// <para>
 /// Without a session, a wait that has no timeout goes on. A lock's timeout allows at least 3 s for connecting. Other
 /// calls throw the connect function's exception, normally <see cref="OperationTimeoutException"/> after
-/// <see cref="ZabClientOptions.ConnectTimeout"/>.
+/// <see cref="ZabClientOptions.ConnectTimeout"/>. Servers that were down themselves keep the previous session for
+/// another session timeout, so what it held becomes free only then.
 /// </para>
 /// </remarks>
 /// <param name="connect">

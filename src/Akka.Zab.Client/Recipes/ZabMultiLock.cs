@@ -48,6 +48,9 @@ public sealed class ZabMultiLock
         _time = time ?? TimeProvider.System;
     }
 
+    /// <summary>What errors call it.</summary>
+    internal string Name => _name;
+
     /// <summary>Waits for all the locks.</summary>
     /// <param name="cancellation">Cancels the wait, and releases the locks acquired so far.</param>
     /// <remarks>
@@ -84,24 +87,6 @@ public sealed class ZabMultiLock
             _name, patience, _time,
             (zab, left) => Deadline.RunAsync(zab, _name, left, _time, until => TakeAsync(zab, until), cancellation),
             cancellation);
-
-    /// <summary>Waits for all the locks, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held one until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<MultiHold> AcquireAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireAsync(timeout, cancellationToken), _name, timeout);
-
-    /// <summary>Acquires all the locks without waiting for others. Returns null if they hold one.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<MultiHold?> TryAcquireAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireAsync(TimeSpan.Zero, cancellationToken);
 
     private async Task<MultiHold?> TakeAsync(ZabClient zab, Deadline deadline)
     {

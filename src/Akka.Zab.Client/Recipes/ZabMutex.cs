@@ -66,6 +66,9 @@ public sealed class ZabMutex
         _reentry = reentrant ? new Reentry() : null;
     }
 
+    /// <summary>What errors call it.</summary>
+    internal string Name => _path;
+
     /// <summary>Waits for the lock.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
@@ -102,24 +105,6 @@ public sealed class ZabMutex
             (zab, left) => Deadline.RunAsync(zab, _path, left, _time, until => attempt(zab, until), cancellation),
             cancellation);
     }
-
-    /// <summary>Waits for the lock, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold> AcquireAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireAsync(timeout, cancellationToken), _path, timeout);
-
-    /// <summary>Acquires the lock without waiting for others. Returns null if they hold it.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Makes the calling flow the owner of a hold of this re-entrant mutex, so that it can acquire it again.</summary>
     /// <param name="hold">A hold that was acquired elsewhere, such as in an <c>async</c> helper method.</param>

@@ -55,6 +55,9 @@ public sealed class ZabSemaphore
         _time = time ?? TimeProvider.System;
     }
 
+    /// <summary>What errors call it.</summary>
+    internal string Name => _path;
+
     /// <summary>Waits for a permit.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
@@ -91,24 +94,6 @@ public sealed class ZabSemaphore
                 zab, "semaphore", _path, new SemaphoreQueue(zab, _path, _permits),
                 (queue, token) => Deadline.RunAsync(zab, _path, left, _time, queue.TakeAsync, token), cancellation),
             cancellation);
-
-    /// <summary>Waits for a permit, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held all until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold> AcquireAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireAsync(timeout, cancellationToken), _path, timeout);
-
-    /// <summary>Acquires a permit without waiting for others. Returns null if they hold all.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Counts the permits that are held, plus the one requested by the first waiter.</summary>
     /// <param name="cancellation">Cancels the wait.</param>

@@ -41,6 +41,9 @@ public sealed class ZabSharedLock
         _time = time ?? TimeProvider.System;
     }
 
+    /// <summary>What errors call it.</summary>
+    internal string Name => _path;
+
     /// <summary>Waits for a shared (read) lock.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
@@ -70,24 +73,6 @@ public sealed class ZabSharedLock
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireSharedAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         TryAcquireAsync("lock.shared", LockRules.Shared, NewHold, patience, cancellation);
-
-    /// <summary>Waits for a shared (read) lock, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold> AcquireSharedAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireSharedAsync(timeout, cancellationToken), _path, timeout);
-
-    /// <summary>Acquires a shared (read) lock without waiting for others. Returns null if a writer is ahead.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold?> TryAcquireSharedAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireSharedAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Waits for the exclusive (write) lock.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
@@ -119,24 +104,6 @@ public sealed class ZabSharedLock
     public Task<Hold?> TryAcquireExclusiveAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         TryAcquireAsync("lock.exclusive", LockRules.Exclusive, NewHold, patience, cancellation);
 
-    /// <summary>Waits for the exclusive (write) lock, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold> AcquireExclusiveAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireExclusiveAsync(timeout, cancellationToken), _path, timeout);
-
-    /// <summary>Acquires the exclusive (write) lock without waiting for others. Returns null if they hold it.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<Hold?> TryAcquireExclusiveAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireExclusiveAsync(TimeSpan.Zero, cancellationToken);
-
     /// <summary>
     /// Waits for a shared lock that can later be upgraded without releasing it. It coexists with other readers, but
     /// only one client holds an upgradeable lock at a time, so upgrades cannot deadlock.
@@ -152,36 +119,15 @@ public sealed class ZabSharedLock
         TryAcquireUpgradeableAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Tries to acquire the upgradeable lock within a timeout. Returns null if others are ahead.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="timeout">As for <see cref="TryAcquireSharedAsync"/>.</param>
     /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
+    /// <exception cref="ZabException">As for <see cref="TryAcquireSharedAsync"/>.</exception>
     public Task<UpgradeableHold?> TryAcquireUpgradeableAsync(
         TimeSpan timeout, CancellationToken cancellationToken = default) =>
         TryAcquireAsync(
             "lock.upgradeable", LockRules.Upgradeable,
             (zab, node, token) => new UpgradeableHold(zab, new SharedLockLine(zab, _path), node, token), timeout,
             cancellationToken);
-
-    /// <summary>Waits for the upgradeable lock, for a limited time.</summary>
-    /// <param name="timeout">As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.</param>
-    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
-    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<UpgradeableHold> AcquireUpgradeableAsync(
-        TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        Deadline.RequireAsync(TryAcquireUpgradeableAsync(timeout, cancellationToken), _path, timeout);
-
-    /// <summary>Acquires the upgradeable lock without waiting for others. Returns null if they are ahead.</summary>
-    /// <param name="cancellationToken">Cancels the attempt.</param>
-    /// <exception cref="ZabException">
-    /// As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.
-    /// </exception>
-    public Task<UpgradeableHold?> TryAcquireUpgradeableAsync(CancellationToken cancellationToken = default) =>
-        TryAcquireUpgradeableAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>
     /// Asks all holders, readers or writer, to release the lock, by cancelling their

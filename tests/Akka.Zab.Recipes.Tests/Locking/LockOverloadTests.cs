@@ -53,7 +53,9 @@ public sealed class LockOverloadTests(Ensembles ensembles) : TestsOfEnsembles(en
     {
         var zab = await Client(Via.Wire);
         var mutex = new ZabMutex(zab, "/l");
-        var first = await mutex.AcquireAsync(cancellation: default);
+        // A method group has a natural type only while it has one method.
+        var acquire = mutex.AcquireAsync;
+        var first = await acquire(default);
 
         var second = mutex.AcquireAsync(default);
         await Children(zab, "/l", 2);
