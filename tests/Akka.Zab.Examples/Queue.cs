@@ -9,21 +9,37 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
         await using var sessions = Sessions(via);
         var sent = new List<string>();
 
-        Task SendAsync(byte[] mail, CancellationToken lost)
-        {
-            sent.Add(Text(mail));
-            return Task.CompletedTask;
-        }
-
         var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("password reset"), priority: 1, cancellation: ct);
 
-        // In a worker. An item that is disposed without an acknowledgement goes back to the queue.
-        await using var item = await mails.TakeAsync(ct);
-        await SendAsync(item.Data, item.Lost);
-        await item.AcknowledgeAsync();
+        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        await WorkAsync(shutdown.Token);
 
-        Assert.Equal(["password reset"], sent);
+        async Task SendAsync(byte[] mail, CancellationToken lost)
+        {
+            sent.Add(Text(mail));
+            if (sent.Count == 1) await sessions.Current!.DisposeAsync(); // simulates an expired session
+            else await shutdown.CancelAsync();
+        }
+
+        async Task WorkAsync(CancellationToken ct)
+        {
+            while (!ct.IsCancellationRequested)
+            {
+                await using var item = await mails.TakeAsync(ct); // waits through outages
+                try
+                {
+                    await SendAsync(item.Data, item.Lost);
+                    await item.AcknowledgeAsync();
+                }
+                catch (Exception) when (!item.IsHeld)
+                {
+                    // An outage has interrupted the work.
+                }
+            }
+        }
+
+        Assert.Equal(["password reset", "password reset"], sent);
         Assert.Equal(0, await mails.CountAsync(ct));
     }
 
