@@ -40,7 +40,7 @@ internal static class Sockets
     /// </summary>
     /// <exception cref="SocketException">No address accepts it.</exception>
     public static async Task<Socket> ConnectAsync(
-        IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellationToken)
+        IReadOnlyList<IPAddress> addresses, int port, TransportSettings? settings, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var first = ConnectInOrderAsync(addresses, port, settings, stop.Token);
@@ -72,7 +72,7 @@ internal static class Sockets
     }
 
     private static async Task<Socket> ConnectInOrderAsync(
-        IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellationToken)
+        IReadOnlyList<IPAddress> addresses, int port, TransportSettings? settings, CancellationToken cancellationToken)
     {
         for (var i = 0; ; i++)
         {
@@ -138,9 +138,10 @@ internal static class Sockets
         address.IsIPv6LinkLocal
         || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes() is [169, 254, ..]);
 
-    private static Socket New(IPAddress address, TransportSettings settings)
+    private static Socket New(IPAddress address, TransportSettings? settings)
     {
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        if (settings is null) return socket;
         // Listening on :: includes IPv4, unless one family is enforced.
         if (address.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = !settings.EnforceFamily;
         if (settings.SendBuffer is { } send) socket.SendBufferSize = send;

@@ -19,13 +19,6 @@ internal static class RefusedConnections
         if (IPAddress.IsLoopback(address)) ReportAtOnce(socket);
     }
 
-    /// <inheritdoc cref="ReportAtOnceIfLocal(Socket, IPAddress)"/>
-    public static void ReportAtOnceIfLocal(Socket socket, string host)
-    {
-        if (IPAddress.TryParse(host, out var address)) ReportAtOnceIfLocal(socket, address);
-        else if (host.Equals("localhost", StringComparison.OrdinalIgnoreCase)) ReportAtOnce(socket);
-    }
-
     /// <summary>Turns the repetition off, also for a lost SYN. For callers that retry by themselves.</summary>
     public static void ReportAtOnce(Socket socket)
     {

@@ -63,10 +63,10 @@ internal static class WordClient
         limit.CancelAfter(timeout);
         try
         {
-            using var client = new TcpClient { NoDelay = true };
-            RefusedConnections.ReportAtOnceIfLocal(client.Client, server.Host);
-            await client.ConnectAsync(server.Host, server.Port, limit.Token);
-            await using var stream = new NetworkStream(client.Client);
+            var addresses = await ResolveAsync(server.Host, limit.Token);
+            using var socket = await Sockets.ConnectAsync(addresses, server.Port, settings: null, limit.Token);
+            socket.NoDelay = true;
+            await using var stream = new NetworkStream(socket);
             return tls is null
                 ? await ExchangeAsync(stream, word, limit.Token) ?? _closed
                 : await ExchangeOverTlsAsync(stream, server.Host, word, tls, limit.Token);
@@ -83,6 +83,16 @@ internal static class WordClient
         {
             return new WordAnswer(null, $"no answer within {timeout.TotalSeconds:0} s");
         }
+    }
+
+    /// <summary>Alternates the address families, because a firewall may drop all packets of one.</summary>
+    static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken stop)
+    {
+        if (IPAddress.TryParse(host, out var literal)) return [literal];
+        var families = (await Dns.GetHostAddressesAsync(host, stop)).GroupBy(static one => one.AddressFamily);
+        IPAddress[] addresses =
+            [.. from family in families from one in family.Index() orderby one.Index select one.Item];
+        return addresses.Length > 0 ? addresses : throw new SocketException((int)SocketError.HostNotFound);
     }
 
     static async Task<WordAnswer> ExchangeOverTlsAsync(Stream stream, string host, string word, ClientTls tls, CancellationToken stop)
