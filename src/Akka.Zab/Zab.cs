@@ -134,6 +134,9 @@ public sealed class Zab : IExtension
     /// <summary>The actors, as soon as they are started.</summary>
     internal Task<MemberActors> Actors => _actors.Task;
 
+    /// <inheritdoc cref="MemberState.NotServing"/>
+    internal Task NotServing => _state.NotServing;
+
     /// <summary>Waits until this server serves clients: it leads, or follows a leader.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     public Task WhenServingAsync(CancellationToken cancellation = default) => _state.Serving.WaitAsync(cancellation);

@@ -90,6 +90,7 @@ internal static class ServerHost
                 Console.WriteLine("This server restarts with a new actor system.");
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
                 await server.StopAsync(restarts: true).ConfigureAwait(false);
+                SystemdNotifier.Own.Waiting();
                 if (Stopwatch.GetElapsedTime(began) < _stableUptime) await Task.Delay(_pause, stop).ConfigureAwait(false);
                 server = await RestartAsync(plan, cluster, knownNodes, http, stop).ConfigureAwait(false);
             }
@@ -137,9 +138,13 @@ internal static class ServerHost
 
     static async Task NotifyWhenServingAsync(ServerSystem server, CancellationToken stop)
     {
-        SystemdNotifier.Own.Waiting();
-        await server.WhenServingAsync(stop).ConfigureAwait(false);
-        SystemdNotifier.Own.Ready();
+        while (!stop.IsCancellationRequested)
+        {
+            SystemdNotifier.Own.Waiting();
+            await server.WhenServingAsync(stop).ConfigureAwait(false);
+            SystemdNotifier.Own.Ready();
+            await server.WhenNotServingAsync(stop).ConfigureAwait(false);
+        }
     }
 
     static async Task<int> StopAsync(ServerSystem server, string reason)

@@ -93,6 +93,8 @@ internal sealed class ServerSystem
     /// <summary>Completes when the server first serves clients.</summary>
     public Task WhenServingAsync(CancellationToken stop) => Zab.Get(_system).WhenServingAsync(stop);
 
+    public Task WhenNotServingAsync(CancellationToken stop) => Zab.Get(_system).NotServing.WaitAsync(stop);
+
     /// <summary>Watches the former ZooKeeper, at most until the member stops.</summary>
     public async Task WatchAsync(MigrationWatch watch)
     {

@@ -28,6 +28,16 @@ internal sealed class MemberState
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource<string?> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _interrupted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when this server does not serve clients.</summary>
+    public Task NotServing
+    {
+        get
+        {
+            lock (_lock) return _serving.Task.IsCompleted ? _interrupted.Task : Task.CompletedTask;
+        }
+    }
 
     /// <summary>
     /// Completes when this server serves clients; one that was taken while it did not, at the next time it does.
@@ -52,9 +62,15 @@ internal sealed class MemberState
         lock (_lock)
         {
             if (changed.Serving)
+            {
                 _serving.TrySetResult();
+            }
             else if (_serving.Task.IsCompleted)
+            {
+                _interrupted.SetResult();
                 _serving = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _interrupted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
         }
     }
 
