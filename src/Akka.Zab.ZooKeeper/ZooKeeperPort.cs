@@ -24,6 +24,7 @@ public sealed class ZooKeeperPort : IExtension
     readonly ZabSettings _settings;
     readonly Task<MemberActors> _member;
     readonly HealthMonitor _health;
+    readonly Reserve _reserve = Reserve.OfThisProcess();
     readonly DateTime _openedAt = DateTime.UtcNow;
     readonly ClientPort? _port; // null while it is being opened
     readonly Lazy<Task> _stopped;
@@ -39,6 +40,7 @@ public sealed class ZooKeeperPort : IExtension
         // of certificates to be read.
         _port = OpenAsync(system, zab.Metrics, zab.SlowLog).GetAwaiter().GetResult();
         _stopped = new Lazy<Task>(() => _port.DisposeAsync().AsTask());
+        _health.PortWarnings = WarningsAsync;
         system.RegisterOnTermination(() => _ = StopAsync());
     }
 
@@ -67,6 +69,7 @@ public sealed class ZooKeeperPort : IExtension
         var port = PortSettings.Of(_settings, tls);
         port = port with
         {
+            Reserve = _reserve,
             Limits = port.Limits with
             {
                 Metrics = new PortMetrics(metrics.Meter),
@@ -74,6 +77,17 @@ public sealed class ZooKeeperPort : IExtension
             },
         };
         return await ClientPort.OpenAsync(port, SessionsAsync(), SnapshotAsync, log).ConfigureAwait(false);
+    }
+
+    async Task<ServerWarning[]> WarningsAsync()
+    {
+        if (_reserve.RecentRefusal is { } reason)
+            return [new("New clients are refused for lack of memory or files", $"{Display.Capital(reason)}.")];
+        var limit = _settings.MaxConnections;
+        return limit > 0
+            && (await Clients.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false))?.Connections.Count >= limit
+            ? [new("New clients are refused at max-connections", "Look for leaked connections, or raise the limit.")]
+            : [];
     }
 
     async Task<IActorRef> SessionsAsync() => (await _member.ConfigureAwait(false)).Sessions;

@@ -47,8 +47,9 @@ internal sealed class DiagnosisCheck(IReadOnlyList<ServerProcess> servers, Clien
         {
             var surveys = await Task.WhenAll(servers.Select(AskAsync));
             var diagnosis = Diagnosis.Of([.. surveys.SelectMany(states => states.Take(1))]);
-            // A full disk also stops the history and the backups, until their next attempt.
-            Finding[] findings = [.. diagnosis.Findings.Where(finding => finding.Kind != FindingKind.Upkeep)];
+            // A full disk also stops the history and the backups, until their next attempt. The limits are low.
+            Finding[] findings =
+                [.. diagnosis.Findings.Where(one => one.Kind is not (FindingKind.Upkeep or FindingKind.TreeFull))];
             if (diagnosis.CanWrite == true && isExpected(findings))
             {
                 Console.WriteLine($"  after {waiting.Elapsed.TotalSeconds:0} s, {rule}");

@@ -19,9 +19,6 @@ internal sealed record ServerReport(string Address, string Role)
     /// <summary>The server id; null if it is unknown.</summary>
     public int? Id { get; init; }
 
-    /// <summary>True if it serves, but is not a member.</summary>
-    public bool IsOutsider { get; init; }
-
     /// <summary>False for ZooKeeper and releases before 0.6, which log the word <c>diag</c> as an error.</summary>
     public bool MayKnowDiag => Failure is null && (Version.Length == 0
         || (Version.Split('-') is [_, "akka.zab", var own, ..] && System.Version.TryParse(own, out var release)

@@ -64,9 +64,7 @@ internal static class StatusCommand
 
     static async Task<int> CheckStopAsync(EnsembleSurvey survey, int id, bool json, CancellationToken stop)
     {
-        var members = await survey.MembersAsync(stop);
-        var reports = members.Select(static member => member.Report).ToArray();
-        var decision = StopDecision.Decide(id, members);
+        var (decision, reports) = await survey.DecideStopAsync(id, stop);
         if (json) StatusJson.Print(decision, reports);
         ReportFailures(reports, json);
         if (!decision.CanStop) throw new RefusedException(decision.Reason);

@@ -17,7 +17,14 @@ internal sealed class Reserve(long maxFiles, long filesForClients, Func<(long Us
     const int PercentForClients = 85;
 
     static readonly TimeSpan _gcInterval = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan _refusalLifetime = TimeSpan.FromSeconds(30);
     static long _lastGc;
+
+    volatile Refusal? _last;
+
+    /// <summary>Why a client was refused recently; null if none was.</summary>
+    public string? RecentRefusal =>
+        _last is { } last && TimeProvider.System.GetElapsedTime(last.At) < _refusalLifetime ? last.Reason : null;
 
     /// <summary>Computes the reserve from this process's current limits.</summary>
     public static Reserve OfThisProcess()
@@ -28,8 +35,12 @@ internal sealed class Reserve(long maxFiles, long filesForClients, Func<(long Us
 
     /// <summary>Returns why a new client is refused; null if it is admitted.</summary>
     public string? Refuses(Socket client)
+    {
         // A new descriptor gets the lowest free number, so at least that many are open.
-        => Refuses(OperatingSystem.IsWindows() ? 0 : client.Handle);
+        var reason = Refuses(OperatingSystem.IsWindows() ? 0 : client.Handle);
+        if (reason is not null) _last = new(reason, TimeProvider.System.GetTimestamp());
+        return reason;
+    }
 
     /// <summary>Returns why a client with this file descriptor is refused; null if it is admitted.</summary>
     public string? Refuses(long file)
@@ -57,4 +68,6 @@ internal sealed class Reserve(long maxFiles, long filesForClients, Func<(long Us
         }
         return (used, max);
     }
+
+    sealed record Refusal(string Reason, long At);
 }

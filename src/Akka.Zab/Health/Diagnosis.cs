@@ -37,20 +37,12 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
     {
         if (states.Count == 0) return new(null, CannotTell, "No server has reported its state.");
         var survey = new Survey(states);
-        if (survey.Members.Length == 0)
-        {
-            return new(
-                null, $"Server {states[0].Id} is looking for its ensemble",
-                "None of the servers in akka.zab.join has answered. Check their addresses, the secret and TLS.");
-        }
+        if (survey.Members.Length == 0) return ServerFindings.OfJoining(states[0]);
 
         var down = Array.FindAll(
             survey.Members, server => survey.ContactWith(server) is >= Contact.Silent and <= Contact.Refused);
-        var healthy = Array.FindAll(
-            survey.Serving, server => survey.Ensemble.Votes(server) && survey[server] is not { IsBlocked: true });
         var (findings, quorum) = (Find(survey), survey.Ensemble.Quorum);
-        var spare = Quorums.Spare(quorum, healthy);
-        var diagnosis = survey.Leader == 0 ? WithoutLeader(survey, down, findings) : WithLeader(survey, down, spare);
+        var diagnosis = survey.Leader == 0 ? WithoutLeader(survey, down, findings) : WithLeader(survey, down);
         return diagnosis with
         {
             Leader = survey.Leader,
@@ -71,12 +63,13 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         [
             .. NetworkFindings.Of(survey),
             .. survey.States.Select(ServerFindings.OfStorage).OfType<Finding>(),
-            .. present.Except(survey.Members).Select(ServerFindings.NotMember),
+            .. present.Except(survey.Members).Select(server => ServerFindings.NotMember(server, survey)),
         ];
         var explained = findings.SelectMany(static finding => finding.Servers).ToHashSet();
         findings.AddRange(survey.States.Where(state => !explained.Contains(state.Id))
             .Select(state => ServerFindings.OfPhase(state, survey.Leader)).OfType<Finding>());
         if (FindStalledElection(survey) is { } stalled) findings.Add(stalled);
+        findings.AddRange(DataFindings.Of(survey));
         findings.AddRange(
             from state in survey.States
             // Backups also fail because their server is outside the quorum, which has its own finding.
@@ -104,10 +97,12 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         return StalledElection.Explain(survey.Ensemble.Quorum, new ServerSet(voters), new ServerSet(withVote));
     }
 
-    private static Diagnosis WithLeader(Survey survey, int[] down, int spare)
+    private static Diagnosis WithLeader(Survey survey, int[] down)
     {
         var (leads, count) = ($"Server {survey.Leader} leads", survey.Members.Length);
-        if (spare < 0)
+        var healthy = Array.FindAll(
+            survey.Serving, server => survey.Ensemble.Votes(server) && survey[server] is not { IsBlocked: true });
+        if (!survey.IsQuorum(healthy))
         {
             // A server that is only late, or about to serve, may complete the quorum.
             var possible = survey.Members.Except(down).Where(server => survey[server] is not { IsBlocked: true });
@@ -120,6 +115,15 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
             ? $"{count - down.Length} of {count} servers are up, {Servers(down)} {IsOrAre(down)} down"
             : survey.Serving.Length < count ? $"Only {survey.Serving.Length} of {count} servers serve"
             : count == 2 ? "Both servers are up" : $"All {count} servers are up";
+        var unknown = Array.FindAll(healthy, server => survey[server] is null);
+        var spare = Quorums.Spare(survey, [.. healthy.Except(unknown)]);
+        if (spare == 0 && Quorums.Spare(survey, healthy) > 0)
+        {
+            return new(
+                true, leads,
+                $"{up}. Cannot tell whether one may fail: there is no report from {Servers(unknown)}, "
+                + "which needs release 0.6 or later.");
+        }
         return new(true, leads, spare == 0
             ? $"{up}: if one more fails, writes stop."
             : $"{up}: {(spare == 1 ? "one" : spare)} may fail without stopping writes.");
@@ -146,7 +150,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         }
         if (survey.States.All(static state => state.LeaderlessFor < LongElection))
             return new(false, "Leader election in progress", "Writes wait for the new leader.");
-        var isExplained = findings.Exists(static finding => finding.Kind != FindingKind.Upkeep);
+        var isExplained = findings.Exists(static finding => finding.ConcernsQuorum);
         return new(
             false, "Writes have stopped: there is no leader",
             $"The election has not ended for {Duration(waited)}."

@@ -14,7 +14,7 @@ internal sealed class DiagnosisLog(LimitedLog log)
 
     public void Update(Diagnosis diagnosis, TimeSpan now)
     {
-        var current = diagnosis.Findings.Where(static finding => finding.Kind != FindingKind.Upkeep).DistinctBy(KeyOf)
+        var current = diagnosis.Findings.Where(static finding => finding.ConcernsQuorum).DistinctBy(KeyOf)
             .ToDictionary(KeyOf, static finding => (finding.What, finding.Next));
         if (diagnosis.CanWrite != true) current[Verdict] = (diagnosis.Verdict, diagnosis.Detail);
         foreach (var (key, (_, what)) in _open.Where(open => !current.ContainsKey(open.Key)))

@@ -18,7 +18,12 @@ internal enum FindingKind
     NotMember,
     CatchingUp,
 
-    /// <summary>A warning about backups, certificates or repairs. Its source has logged the details.</summary>
+    /// <summary>The other servers reach a server, but <c>zab status</c> does not.</summary>
+    ClientPortUnreachable,
+    TreeFull,
+    DigestMismatch,
+
+    /// <summary>A warning about backups, certificates, repairs or a server's limits.</summary>
     Upkeep,
 
     /// <summary>Something is wrong, and the states do not say why.</summary>
@@ -32,5 +37,9 @@ internal enum FindingKind
 /// <param name="Next">What to do, in sentences.</param>
 internal sealed record Finding(FindingKind Kind, int[] Servers, string What, string Next)
 {
+    /// <summary>False if it has no bearing on elections. The source of such a finding logs it.</summary>
+    public bool ConcernsQuorum =>
+        Kind is not (FindingKind.Upkeep or FindingKind.TreeFull or FindingKind.DigestMismatch);
+
     public override string ToString() => $"{What}. {Next}";
 }

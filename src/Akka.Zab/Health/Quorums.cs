@@ -5,13 +5,38 @@ namespace Akka.Zab.Health;
 /// <summary>Computes how far an ensemble is from losing its quorum, or from regaining it.</summary>
 internal static class Quorums
 {
-    /// <summary>Returns how many of these servers may fail in the worst case; -1 if they are not a quorum.</summary>
-    public static int Spare(IQuorum quorum, int[] up)
+    /// <summary>
+    /// True if writes continue with only these servers: they must include a quorum that can write and communicate.
+    /// Both the diagnosis and <c>zab status --can-stop</c> decide with this.
+    /// </summary>
+    /// <param name="quorum">The current quorum.</param>
+    /// <param name="leader">The current leader.</param>
+    /// <param name="servers">Servers that serve.</param>
+    /// <param name="survey">What is known of their storage and links.</param>
+    public static bool CanWrite(IQuorum quorum, int leader, int[] servers, Survey survey)
     {
-        var spare = -1;
+        var fit = Array.FindAll(servers, server => survey[server] is not { IsUnreliable: true });
+        // Replication needs only the leader's links. In an election, any server may win.
+        return fit.Contains(leader)
+            ? quorum.IsReachedBy(new(Array.FindAll(fit, server => !survey.AreApart(server, leader))))
+            : CanElect(fit);
+
+        bool CanElect(int[] voters)
+        {
+            if (!quorum.IsReachedBy(new(voters))) return false;
+            var apart = voters.SelectMany(one => voters.Select(other => (int[])[one, other]))
+                .FirstOrDefault(pair => survey.AreApart(pair[0], pair[1]));
+            return apart?.Any(server => CanElect([.. voters.Except([server])])) ?? true;
+        }
+    }
+
+    /// <summary>Returns how many of these servers may fail in the worst case.</summary>
+    public static int Spare(Survey survey, int[] up)
+    {
+        var spare = 0;
         // Every subset is tried, because of weights and groups. That is affordable, as ensembles are small.
-        while (spare < up.Length && spare < 4
-            && Subsets(up, up.Length - spare - 1).All(left => quorum.IsReachedBy(new(left))))
+        while (spare < up.Length && spare < 4 && Subsets(up, up.Length - spare - 1)
+            .All(left => CanWrite(survey.Ensemble.Quorum, survey.Leader, left, survey)))
         {
             spare++;
         }
@@ -26,7 +51,7 @@ internal static class Quorums
         return down.Length;
     }
 
-    static IEnumerable<int[]> Subsets(int[] of, int size)
+    public static IEnumerable<int[]> Subsets(int[] of, int size)
     {
         if (size == 0) return [[]];
         if (size < 0 || size > of.Length) return [];

@@ -6,6 +6,8 @@ namespace Akka.Zab.Health;
 /// <summary>Explains what is wrong with a server itself.</summary>
 internal static class ServerFindings
 {
+    private const string WaitForFollower = "Wait until zab status shows it as a follower.";
+
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(15);
 
     public static Finding? OfStorage(ServerState state)
@@ -31,10 +33,33 @@ internal static class ServerFindings
         };
     }
 
-    public static Finding NotMember(int id) => new(
-        FindingKind.NotMember, [id], $"Server {id} is not a member of the ensemble, and has no vote",
-        "Add it with zab members add; without reconfig, list it in every server's members. "
-        + "If it was removed, stop it.");
+    public static Finding NotMember(int id, Survey survey) => survey[id]?.Phase switch
+    {
+        ServerPhase.CatchingUp or ServerPhase.Loading => Copying(id),
+        null when survey.Copying.Contains(id) => Copying(id),
+        ServerPhase.Looking => new(
+            FindingKind.NotMember, [id], $"Server {id} is not a member of the ensemble, and follows no leader",
+            "If it is new, wait until it is a follower, and read its log if that lasts. If it was removed, stop it."),
+        _ => new(
+            FindingKind.NotMember, [id], $"Server {id} is not a member of the ensemble, and has no vote",
+            "Once it is a follower, add it with zab members add; without reconfig, list it in every server's members. "
+            + "If it was removed, stop it."),
+    };
+
+    /// <summary>Describes a server that does not know the members yet.</summary>
+    public static Diagnosis OfJoining(ServerState state) => state switch
+    {
+        { Phase: ServerPhase.Loading } => new(null, $"Server {state.Id} is loading its data", "Wait until it serves."),
+        { Phase: ServerPhase.CatchingUp or ServerPhase.Serving } => new(
+            null, $"Server {state.Id} is copying the data from server {state.Leader}", WaitForFollower),
+        { Leader: not 0 } => new(
+            null, $"Server {state.Id} has found its leader, server {state.Leader}, and waits for its answer",
+            "If that lasts, read the logs of both."),
+        _ => new(
+            null, $"Server {state.Id} is looking for its ensemble",
+            "It has found no leader through akka.zab.join yet. If that lasts, check that those servers have one, "
+            + "and check their addresses, the secret and TLS."),
+    };
 
     /// <summary>Explains why a server does not serve, if no other finding does.</summary>
     public static Finding? OfPhase(ServerState state, int leader) => state switch
@@ -54,6 +79,9 @@ internal static class ServerFindings
             "The cause is unknown. Read its log and the leader's."),
     };
 
+    private static Finding Copying(int id) => new(
+        FindingKind.CatchingUp, [id], $"Server {id} is still copying the data, and has no vote", WaitForFollower);
+
     /// <summary>Describes what is over, but may explain a recent election or outage.</summary>
     public static IEnumerable<string> PastOf(ServerState state)
     {
@@ -65,7 +93,7 @@ internal static class ServerFindings
         if (state.ReadmittedAgo is { } readmitted && readmitted < Recent)
         {
             yield return $"{Duration(readmitted)} ago, server {state.Id} caught up after a start without its data. "
-                + "Unless it is new, find out why it lost its data.";
+                + "Unless it is new or replaced, or you restored a backup, find out why it lost its data.";
         }
     }
 }

@@ -61,6 +61,15 @@ internal sealed record ServerState(int Id, Ensemble Ensemble)
     /// <summary>On the leader: the servers that follow it, or catch up.</summary>
     public ServerSet Learners { get; init; }
 
+    /// <summary>On the leader: those of them that do not have its data yet.</summary>
+    public ServerSet Copying { get; init; }
+
+    /// <summary>Its leader or its learners, if their trees differed from its own in the last comparison.</summary>
+    public ServerSet Diverged { get; init; }
+
+    /// <summary>On the leader: how much of its memory limit the tree takes, in percent.</summary>
+    public int TreePercent { get; init; }
+
     public ImmutableDictionary<int, Contact> Contacts { get; init; } = ImmutableDictionary<int, Contact>.Empty;
 
     public StorageFault Storage { get; init; }
@@ -70,7 +79,7 @@ internal sealed record ServerState(int Id, Ensemble Ensemble)
 
     public bool HasDatabase { get; init; }
 
-    /// <summary>The titles of its warnings about backups, certificates and repairs.</summary>
+    /// <summary>The titles of its warnings about backups, certificates, repairs and limits.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The length of its process's last pause.</summary>
@@ -87,6 +96,9 @@ internal sealed record ServerState(int Id, Ensemble Ensemble)
     /// <summary>True if it can acknowledge no write. A full disk may still have room in the journal's file.</summary>
     public bool IsBlocked => Storage == StorageFault.DatabaseUnreachable
         || (Storage is StorageFault.Stalled or StorageFault.DiskFull && StorageDelay > TimeSpan.Zero);
+
+    /// <summary>True if it is blocked, or can be with any write.</summary>
+    public bool IsUnreliable => IsBlocked || Storage == StorageFault.DiskFull;
 
     public Contact ContactWith(int server) => Contacts.GetValueOrDefault(server);
 }

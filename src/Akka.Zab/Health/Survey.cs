@@ -28,6 +28,9 @@ internal sealed class Survey
 
     public ServerSet Learners { get; }
 
+    /// <summary>Those of them that do not have the leader's data yet.</summary>
+    public ServerSet Copying => this[Leader]?.Copying ?? default;
+
     public int[] Members { get; }
 
     /// <summary>The members that are known to run.</summary>
@@ -35,7 +38,7 @@ internal sealed class Survey
 
     /// <summary>Those of them that serve. Without a server's own state, the leader's view counts.</summary>
     public int[] Serving => Array.FindAll(Reached, server => Leader != 0 && Link(server, Leader) < Contact.Silent
-        && (this[server]?.Serves ?? (this[Leader] is null || Learners.Contains(server))));
+        && (this[server]?.Serves ?? (this[Leader] is null || Learners.Except(Copying).Contains(server))));
 
     public ServerState? this[int server] => Array.Find(States, state => state.Id == server);
 
@@ -48,14 +51,21 @@ internal sealed class Survey
     }
 
     /// <summary>Combines what two servers know of each other.</summary>
-    public Contact Link(int one, int other) =>
-        Combine([this[one]?.ContactWith(other) ?? Contact.None, this[other]?.ContactWith(one) ?? Contact.None]);
+    public Contact Link(int one, int other) => Combine([ViewOf(one, other), ViewOf(other, one)]);
+
+    /// <summary>True if probes between two servers fail or are late. Releases before 0.6 only answer probes.</summary>
+    public bool AreApart(int one, int other) => Link(one, other) is not (Contact.Answers or Contact.None);
 
     public bool IsQuorum(IEnumerable<int> servers) => Ensemble.Quorum.IsReachedBy(new ServerSet([.. servers]));
 
     /// <summary><c>zab3:4051</c>, the address of a server's Akka.Remote port.</summary>
     public string AddressOf(int server) =>
         Ensemble.Find(server) is { Host.Length: > 0 } member ? $"{member.Host}:{member.Port}" : "its address";
+
+    // Probes can wait behind a snapshot on a slow link, which is then busy and not broken.
+    private Contact ViewOf(int one, int other) => this[one] is not { } state ? Contact.None
+        : state.Copying.Contains(other) && this[other] is { Phase: ServerPhase.CatchingUp } ? Contact.Answers
+        : state.ContactWith(other);
 
     private static Contact Combine(Contact[] contacts) =>
         contacts.Contains(Contact.Answers) ? Contact.Answers : contacts.Max();

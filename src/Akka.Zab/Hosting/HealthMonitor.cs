@@ -4,6 +4,7 @@ using Akka.Zab.Client.Remoting;
 using Akka.Zab.Health;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Replica;
 
 namespace Akka.Zab.Hosting;
 
@@ -27,6 +28,9 @@ internal sealed class HealthMonitor
     public PauseMonitor Pauses { get; } = new(TimeProvider.System);
 
     public LocalHealth Local { get; }
+
+    /// <summary>Returns the limits at which the client port refuses clients; null without that port.</summary>
+    public Func<Task<ServerWarning[]>>? PortWarnings { get; set; }
 
     /// <summary>Returns this server's state, and then those of the members that answer it.</summary>
     public async Task<ServerState[]> SurveyAsync(PeerStatus peer)
@@ -53,24 +57,67 @@ internal sealed class HealthMonitor
         }
     }
 
+    /// <summary>Repeats a check until the member stops, also after it has failed.</summary>
+    /// <param name="check">Returns the time until the next check.</param>
+    /// <param name="stopped">Completes when the member has stopped.</param>
+    /// <param name="log">Receives the failures.</param>
+    /// <param name="time">The clock.</param>
+    public static async Task RepeatAsync(Func<Task<TimeSpan>> check, Task stopped, LimitedLog log, TimeProvider time)
+    {
+        Exception? failure = null;
+        for (var interval = AlertInterval; ;)
+        {
+            if (await Task.WhenAny(stopped, Task.Delay(interval, time)).ConfigureAwait(false) == stopped) return;
+            // A failure is logged only now, because an actor system that terminates causes them too.
+            if (failure is not null)
+                log.Write(LogLevel.ErrorLevel, "failure", "The diagnosis has failed, and is repeated.", failure);
+            try
+            {
+                (interval, failure) = (await check().ConfigureAwait(false), null);
+            }
+            catch (Exception e)
+            {
+                (interval, failure) = (IdleInterval, e);
+            }
+        }
+    }
+
     private async Task WatchAsync(MemberActors actors, Task stopped)
     {
         _probes = new ServerProbes(_system, actors.Directory!, Pauses);
         _system.SystemActorOf(_probes.ListenerProps, "zab-contacts");
         actors.HealthProbe.Tell(new HealthProbeActor.Describing(peer => ServerStateText.Of(Describe(peer))));
         var warnings = new LimitedLog(_log, TimeProvider.System);
-        var (findings, interval) = (new DiagnosisLog(warnings), AlertInterval);
-        for (PauseMonitor.Pause? logged = null; ;)
+        var findings = new DiagnosisLog(warnings);
+        PauseMonitor.Pause? logged = null;
+        Local.ReadDisk();
+        await RepeatAsync(CheckAsync, stopped, warnings, TimeProvider.System).ConfigureAwait(false);
+
+        async Task<TimeSpan> CheckAsync()
         {
             Local.ReadDisk();
-            if (await Task.WhenAny(stopped, Task.Delay(interval)).ConfigureAwait(false) == stopped) return;
             if (Local.LastPause is { } pause && pause != logged) warnings.Warn("pause", Explain(logged = pause));
-            if (await JournalStall.AskStatusAsync(actors.Peer).ConfigureAwait(false) is not { } peer) continue;
+            if (await JournalStall.AskStatusAsync(actors.Peer).ConfigureAwait(false) is not { } peer)
+                return AlertInterval;
             var diagnosis = Diagnosis.Of(await SurveyAsync(peer).ConfigureAwait(false));
             findings.Update(diagnosis, Pauses.Awake);
-            var isWell = diagnosis.CanWrite == true
-                && diagnosis.Findings.All(static one => one.Kind == FindingKind.Upkeep);
-            interval = isWell ? IdleInterval : AlertInterval;
+            await ReadLimitsAsync(actors.Replica).ConfigureAwait(false);
+            var isWell = diagnosis.CanWrite == true && !diagnosis.Findings.Any(static one => one.ConcernsQuorum);
+            return isWell ? IdleInterval : AlertInterval;
+        }
+    }
+
+    private async Task ReadLimitsAsync(IActorRef replica)
+    {
+        try
+        {
+            var status = await replica.Ask<ReplicaStatus>(new GetReplicaStatus(), AlertInterval).ConfigureAwait(false);
+            var port = PortWarnings is { } ask ? await ask().ConfigureAwait(false) : [];
+            Local.OnLimits([.. ReplicaWarnings.Of(status), .. port]);
+        }
+        catch (AskTimeoutException)
+        {
+            // A busy replica keeps its previous warnings.
         }
     }
 

@@ -20,12 +20,16 @@ internal sealed class LocalHealth(
     private volatile Slowness? _slowness;
     private volatile string? _damagedFiles;
     private volatile bool _isDiskFull;
+    private volatile ServerWarning[] _limits = [];
     private Task _reading = Task.CompletedTask;
 
     public PauseMonitor.Pause? LastPause => Array.FindLast(pauses.Latest(), static pause => pause.Length >= LongPause);
 
     /// <summary>Records how long the journal's writes take while they are slow; zero when that is over.</summary>
     public void OnSlowness(TimeSpan took) => _slowness = took > TimeSpan.Zero ? new(took, Time.GetTimestamp()) : null;
+
+    /// <summary>Records the limits at which this server refuses work.</summary>
+    public void OnLimits(ServerWarning[] limits) => _limits = limits;
 
     /// <summary>Looks at the disk in the background, because it may hang. One caller at a time.</summary>
     public void ReadDisk()
@@ -43,6 +47,7 @@ internal sealed class LocalHealth(
     public ServerState Describe(PeerStatus peer)
     {
         var ((storage, delay), pause) = (Storage(peer), LastPause);
+        var learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]);
         return new ServerState(peer.ServerId, peer.Ensemble)
         {
             Phase = peer switch
@@ -56,7 +61,13 @@ internal sealed class LocalHealth(
             Epoch = peer.Epoch,
             Vote = peer.Vote,
             LeaderlessFor = peer.LeaderlessFor,
-            Learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]),
+            Learners = learners,
+            Copying = peer.Copying,
+            // A server that catches up gets another tree, so its last comparison is out of date.
+            Diverged = peer.Serving
+                ? peer.Diverged.And(learners.Except(peer.Copying).Or(new ServerSet(peer.Leader)))
+                : default,
+            TreePercent = (int)(100.0 * peer.TreeBytes / peer.MaxTreeBytes),
             Storage = storage,
             StorageDelay = delay,
             HasDatabase = settings.Journal.IsPostgres,
@@ -82,7 +93,7 @@ internal sealed class LocalHealth(
             RefusedRenewals = [.. ports.Refusals],
             FormerZooKeeper = MigrationAlarm.Of(system).Text,
             DamagedFiles = _damagedFiles,
-        }.Warnings(Time.GetUtcNow());
+        }.Warnings(Time.GetUtcNow()).Concat(_limits);
     }
 
     private (StorageFault, TimeSpan) Storage(PeerStatus peer)

@@ -294,6 +294,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             Ensemble = Membership.Active,
             EnsembleId = History.EnsembleId,
             DigestMismatches = Digests.Mismatches,
+            Diverged = Digests.Diverged,
             MaxTreeBytes = world.Settings.Rules.MaxBytes,
             ReadOnly = Serving.IsReadOnly,
             Events = events.Latest,

@@ -104,6 +104,15 @@ internal sealed record PeerStatus(
     /// <summary>How often this server's tree differed from another's.</summary>
     public long DigestMismatches { get; init; }
 
+    /// <summary>The servers whose trees differed from this server's when they were last compared.</summary>
+    public ServerSet Diverged { get; init; }
+
+    /// <summary>On the leader: the learners that do not hold its history yet.</summary>
+    public ServerSet Copying { get; init; }
+
+    /// <summary>On the leader: the footprint that <see cref="MaxTreeBytes"/> limits.</summary>
+    public long TreeBytes { get; init; }
+
     /// <summary>
     /// The limit of the tree's footprint in bytes, <see cref="long.MaxValue"/> for none. On the leader it is the lowest of all servers.
     /// </summary>

@@ -1,3 +1,4 @@
+using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Status;
 
 namespace Akka.Zab.Server.Tests.Operation;
@@ -30,6 +31,31 @@ public sealed class IncidentTests : IAsyncLifetime
 
         _servers.Start(2);
         await ExpectAsync(true, "");
+    }
+
+    [Fact]
+    public async Task Every_all_clear_agrees_with_what_a_client_sees()
+    {
+        const string Small = "akka.zab.memory.max-tree = 1MiB";
+        var survey = new EnsembleSurvey(_servers.Hosts.Split(','), null, WordClient.DefaultTimeout(null));
+        await using ZabProcess first = Start(1, Small), second = Start(2, Small), third = Start(3, Small);
+        await ExpectAsync(true, "");
+        await using var client = await ZabClient.ConnectAsync(_servers.ClientAddress(1));
+        await client.CreateAsync("/a", new byte[1_000_000]);
+        await Assert.ThrowsAsync<ZabException>(() => client.CreateAsync("/b", new byte[100_000]));
+        await ExpectAsync(true, $"TreeFull {await _servers.LeaderAsync()}");
+        await client.DeleteAsync("/a");
+        await ExpectAsync(true, "");
+        await client.CreateAsync("/b", new byte[100_000]);
+
+        await Poll.UntilAsync(() => CanStopAsync(3), TimeSpan.FromMinutes(2));
+        ZabProcess.Signal(third.Id, "KILL");
+        await ExpectAsync(true, "NotRunning 3");
+        await using var later = await ZabClient.ConnectAsync(_servers.ClientAddress(1));
+        await later.CreateAsync("/c", [1]);
+        Assert.Equal((false, false), (await CanStopAsync(1), await CanStopAsync(2)));
+
+        async Task<bool> CanStopAsync(int id) => (await survey.DecideStopAsync(id, default)).Decision.CanStop;
     }
 
     [Fact]

@@ -6,7 +6,11 @@ namespace Akka.Zab.Server.Cli.Status;
 /// <summary>The listed servers with their ids, and the diagnosis of their ensemble.</summary>
 internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosis)
 {
-    const string NoStates = "A diagnosis needs servers of 0.6 or later with diag or conf in four-letter-words.";
+    const string NoStates = "Cannot tell whether anything else is wrong: a diagnosis needs servers of 0.6 or later "
+        + "with diag or conf in four-letter-words.";
+
+    /// <summary>The servers' states; null if none has reported one.</summary>
+    public Survey? Survey { get; private init; }
 
     /// <summary>False while a probe is pending, or a fault has no known cause. Asking again may help.</summary>
     public bool IsSettled { get; private init; } = true;
@@ -25,10 +29,49 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
         var (diagnosis, survey) = (Diagnosis.Of(states), new Survey(states));
         if (diagnosis.Leader == 0 && reports.Any(static report => report is { Id: null, Serves: true }))
             diagnosis = FromRoles(reports) with { Findings = diagnosis.Findings, Past = diagnosis.Past };
-        return new([.. reports.Select(report => Identify(report, reports, survey))], diagnosis)
+        else if (diagnosis.CanWrite == true && DoubtOldServers(reports, survey) is { } doubt)
+            diagnosis = diagnosis with { CanWrite = null, Verdict = Diagnosis.CannotTell, Detail = doubt };
+        reports = [.. reports.Select(report => Identify(report, reports, survey))];
+        return new(reports, WithUnreachable(diagnosis, reports, survey))
         {
+            Survey = survey,
             IsSettled = !survey.States.Any(static state => state.Contacts.ContainsValue(Contact.Pending))
                 && diagnosis.Findings.All(static finding => finding.Kind != FindingKind.Unexplained),
+        };
+    }
+
+    /// <summary>The diagnosis counts a server without a state as healthy, although its row may show a stall.</summary>
+    static string? DoubtOldServers(ServerReport[] reports, Survey survey)
+    {
+        var stalled = reports.Where(static report => report is { Id: null, JournalStalledFor: not null }).ToArray();
+        var voters = survey.Serving.Where(server => survey[server] is not { IsBlocked: true }).ToArray();
+        var unknown = Array.FindAll(voters, server => survey[server] is null);
+        // Nothing says which of those servers are the stalled ones.
+        return Quorums.Subsets(unknown, Math.Min(stalled.Length, unknown.Length))
+            .All(lost => survey.IsQuorum(voters.Except(lost)))
+            ? null
+            : $"Server {survey.Leader} leads. {ServerReport.DescribeStalls(stalled)}";
+    }
+
+    /// <summary>Explains the rows without an answer, if the servers themselves do not miss that member.</summary>
+    static Diagnosis WithUnreachable(Diagnosis diagnosis, ServerReport[] reports, Survey survey)
+    {
+        var absent = survey.Members.Except(survey.Reached).Count(id => reports.All(report => report.Id != id));
+        var failed = reports.Where(report => report.Failure is not null
+            && (report.Id is { } id ? survey.Reached.Contains(id) : absent == 0)).ToArray();
+        if (failed.Length == 0 || survey.Members.Length == 0) return diagnosis;
+        var addresses = Display.List([.. failed.Select(static report => report.Address)]);
+        return diagnosis with
+        {
+            Detail = $"{diagnosis.Detail} That is the servers' own view; this command cannot reach {addresses}.",
+            Findings =
+            [
+                .. diagnosis.Findings,
+                .. failed.Select(static report => new Finding(
+                    FindingKind.ClientPortUnreachable, report.Id is { } id ? [id] : [],
+                    $"The client port {report.Address} is unreachable from here: {report.Failure}",
+                    "Check the address, firewall rules, TLS options and connection limits.")),
+            ],
         };
     }
 
@@ -45,7 +88,7 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
     /// <summary>A server that does not say its id is the one unidentified member on its host, if any.</summary>
     static ServerReport Identify(ServerReport report, ServerReport[] all, Survey survey)
     {
-        if (report.Id is { } id) return report with { IsOutsider = report.Serves && !survey.Ensemble.Has(id) };
+        if (report.Id is not null) return report;
         var host = HostOf(report);
         int[] members =
         [

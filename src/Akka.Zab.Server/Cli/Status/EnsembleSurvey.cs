@@ -36,14 +36,29 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
     }
 
     /// <summary>Diagnoses the ensemble. Servers need three seconds to find that another one is silent.</summary>
-    public async Task<EnsembleStatus> DiagnoseAsync(ServerReport[] reports, bool isSplit, CancellationToken stop)
+    public Task<EnsembleStatus> DiagnoseAsync(ServerReport[] reports, bool isSplit, CancellationToken stop) =>
+        DiagnoseAsync(reports, isSplit, isEnough: static _ => false, stop);
+
+    /// <summary>Decides whether a server can stop. Only a refusal waits for late probes.</summary>
+    public async Task<(StopDecision Decision, ServerReport[] Reports)> DecideStopAsync(int id, CancellationToken stop)
+    {
+        var members = await MembersAsync(stop);
+        ServerReport[] reports = [.. members.Select(static member => member.Report)];
+        if (StopDecision.Decide(id, members) is { CanStop: false } refusal) return (refusal, reports);
+        return (Decide(await DiagnoseAsync(reports, isSplit: false, status => Decide(status).CanStop, stop)), reports);
+
+        StopDecision Decide(EnsembleStatus status) => StopDecision.Decide(id, members, status);
+    }
+
+    async Task<EnsembleStatus> DiagnoseAsync(
+        ServerReport[] reports, bool isSplit, Func<EnsembleStatus, bool> isEnough, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)
         {
             var surveys = await Task.WhenAll(reports.Select(async report =>
                 report.MayKnowDiag ? ServerStateText.Parse((await AskAsync(report, "diag", stop)).Text) : []));
             var status = EnsembleStatus.Of(reports, surveys, isSplit);
-            if (status.IsSettled || attempt == DiagnosisAttempts) return status;
+            if (status.IsSettled || isEnough(status) || attempt == DiagnosisAttempts) return status;
             await Task.Delay(_confirmationPause, stop);
         }
     }
@@ -52,7 +67,7 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
     /// Collects the input of a <see cref="StopDecision"/>. Under load every follower is slightly behind, so it gets a second to
     /// reach the zxid that the leader had at the start.
     /// </summary>
-    public async Task<MemberReport[]> MembersAsync(CancellationToken stop)
+    async Task<MemberReport[]> MembersAsync(CancellationToken stop)
     {
         var reports = await ReportsAsync(stop);
         var target = reports.FirstOrDefault(static report => report.Leads)?.Zxid;

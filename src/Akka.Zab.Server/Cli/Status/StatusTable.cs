@@ -11,7 +11,7 @@ internal static class StatusTable
     [
         ("ID", static report => report.Id is { } id ? Invariant($"{id}") : "?"),
         ("Server", static report => report.Address),
-        ("Role", static report => report.IsOutsider ? "no member" : report.Role),
+        ("Role", static report => report.Role),
         ("Epoch", IfServing(static report => $"{report.Epoch}")),
         ("Zxid", IfServing(static report => $"0x{report.Zxid:x}")),
         ("Sessions", IfServing(static report => $"{report.Sessions}")),

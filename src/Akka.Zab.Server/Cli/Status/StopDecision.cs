@@ -1,3 +1,4 @@
+using Akka.Zab.Health;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Cli.Status;
@@ -12,14 +13,15 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     /// <summary>Decides. A follower that serves has its vote: one that lost its history serves only after its re-admission.</summary>
     /// <param name="id">The server to stop.</param>
     /// <param name="servers">One report for each address. A follower has caught up if it has reached the zxid in the leader's report.</param>
-    public static StopDecision Decide(int id, IReadOnlyList<MemberReport> servers)
+    /// <param name="status">The diagnosis, which knows the servers' links and disks; null to leave those out.</param>
+    public static StopDecision Decide(int id, IReadOnlyList<MemberReport> servers, EnsembleStatus? status = null)
     {
         var stalls = ServerReport.DescribeStalls(servers.Select(static server => server.Report));
-        var decision = CheckQuorum(id, servers);
+        var decision = CheckQuorum(id, servers, status);
         return stalls is null ? decision : decision with { Reason = $"{decision.Reason} {stalls}" };
     }
 
-    static StopDecision CheckQuorum(int id, IReadOnlyList<MemberReport> servers)
+    static StopDecision CheckQuorum(int id, IReadOnlyList<MemberReport> servers, EnsembleStatus? status)
     {
         var leaders = servers.Where(static server => server.Report.Leads).ToArray();
         if (leaders is not [var leader, ..]) return No("none of the listed servers is the leader. Wait for the election, and list all members in --servers.");
@@ -50,6 +52,15 @@ internal sealed record StopDecision(bool CanStop, string Reason)
         // Configurations differ while the members are changed, and each server counts votes by its own.
         if (healthy.FirstOrDefault(server => voters.Contains(server.Id!.Value) && !server.Ensemble!.Quorum.IsReachedBy(rest)) is { } differing)
             return No($"server {differing.Id} has another configuration than the leader, in which the other voters ({Names(voters)}) are not a quorum.{notes}");
+        if (status?.Survey is { } survey && !Quorums.CanWrite(ensemble.Quorum, leader.Id!.Value, [.. voters], survey))
+        {
+            var causes = status.Diagnosis.Findings.Where(static finding => finding.ConcernsQuorum);
+            return No($"too few of the other voters ({Names(voters)}) can write and reach each other."
+                + string.Concat(causes.Select(static finding => $" {finding}")));
+        }
+        // A rolling upgrade from an earlier release must be able to begin.
+        if (voters.Where(voter => status?.Survey?[voter] is null).ToArray() is [_, _, ..] unknown && id == leader.Id)
+            notes += $" Cannot tell whether servers {Names(unknown)} reach each other: that needs 0.6 or later.";
         return new StopDecision(true, $"Server {id} can stop: the other voters that serve and have caught up ({Names(voters)}) are a quorum.{notes}");
 
         StopDecision No(string reason) => new(false, $"Do not stop server {id}: {reason}");

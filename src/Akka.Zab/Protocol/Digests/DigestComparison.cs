@@ -20,6 +20,9 @@ internal sealed class DigestComparison(PeerHost host, PeerHistory history)
     /// <summary>How many mismatches this server has found since it started.</summary>
     public long Mismatches { get; private set; }
 
+    /// <summary>The servers whose last digest differed.</summary>
+    public ServerSet Diverged => new([.. logged]);
+
     /// <summary>Starts a comparison at the last commit, and abandons the one before it.</summary>
     public void Begin()
     {

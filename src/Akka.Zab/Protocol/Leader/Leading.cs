@@ -199,6 +199,11 @@ internal sealed class Leading : PeerRole
             SyncedObservers = synced.Count(learner => !learner.Votes && Membership.Active.Has(learner.Server)),
             SyncedNonMembers = synced.Count(learner => !learner.Votes && !Membership.Active.Has(learner.Server)),
             WaitingWrites = batcher.Pending.Count,
+            Copying = new([
+                .. learners.All.Where(static one => one.Phase is LearnerPhase.CatchingUp or LearnerPhase.Establishing)
+                    .Select(static one => one.Server),
+            ]),
+            TreeBytes = writes.Proposer?.Footprint ?? 0,
             MaxTreeBytes = treeLimit.Lowest.Bytes,
             Lags = LeaderMetrics.Lags(Host.Now, History.LastZxid, learners.All),
             PendingSyncs = answers.PendingSyncs,
