@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Znodes;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -63,6 +64,7 @@ internal static class UsageErrors
                 ? $"\"{token}\" is not expected here; did you mean --config {token}?"
                 : $"\"{token}\" is not expected here.";
         }
+        if (OptionLikeValue.Explain(token, command) is { } mistake) return mistake;
         var name = token.Split('=', ':')[0];
         var options = command.Options.Where(option => !option.Hidden).Select(option => option.Name).ToArray();
         var suggestion = options.FirstOrDefault(option => option.EndsWith($"-{name.TrimStart('-')}", StringComparison.OrdinalIgnoreCase))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Host;
 
@@ -18,7 +19,7 @@ internal sealed class ValueArgument(bool isRequired)
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    /// <exception cref="RefusedException">The value is missing, damaged or too large.</exception>
+    /// <exception cref="RefusedException">The value is missing, damaged, too large or a mistyped option.</exception>
     public byte[] Read(ParseResult parsed) => parsed.GetValue(Argument) switch
     {
         null when isRequired => throw new RefusedException(
@@ -26,8 +27,27 @@ internal sealed class ValueArgument(bool isRequired)
         "-" => ReadInput(),
         { } text when RawArguments.IsDamaged(text) => throw new RefusedException(
             "The value is not valid UTF-8. Pass it on standard input, with \"-\" as the argument."),
-        var text => RawArguments.Encode(text),
+        var text => RawArguments.Encode(Checked(text, parsed)),
     };
+
+    /// <summary>Refuses a mistyped option, and warns of other values that look like options.</summary>
+    static string? Checked(string? text, ParseResult parsed)
+    {
+        // The value is the last argument, so it follows "--" if anything does.
+        if (text is null || parsed.Tokens.SkipLast(1).Any(static token => token.Type == TokenType.DoubleDash))
+            return text;
+        if (OptionLikeValue.Explain(text, parsed.CommandResult.Command) is { } error)
+        {
+            throw new RefusedException(
+                $"{error} Nothing was changed. To store this text, put \"--\" before it.", ExitCode.Usage);
+        }
+        if (OptionLikeValue.NameIn(text) is ['-', ..] name)
+        {
+            Console.Error.WriteLine(
+                $"warning: {name} is not an option, so it is taken as the value. Put \"--\" before it to confirm.");
+        }
+        return text;
+    }
 
     static byte[] ReadInput()
     {
