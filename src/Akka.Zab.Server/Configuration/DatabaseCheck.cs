@@ -26,7 +26,8 @@ internal static class DatabaseCheck
             if (store.IsPostgres)
                 return await Task.Run(() => CheckPostgres(plan, store)).WaitAsync(TimeSpan.FromSeconds(TimeoutSeconds));
             return DatabaseFiles.NamedFile(store) is { } file && !File.Exists(file)
-                ? $"{key}: the SQLite database {file} does not exist on this machine yet."
+                ? $"{key}: the SQLite database {(Secrets.IsHarmless(file) ? $"{file} " : "")}does not exist on this "
+                    + "machine yet."
                 : null;
         }
         catch (TimeoutException)

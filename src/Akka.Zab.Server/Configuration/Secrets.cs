@@ -1,10 +1,13 @@
 using System.Data.Common;
+using System.Text.RegularExpressions;
 using Akka.Zab.Server.Configuration.Hocon;
+using Microsoft.Data.Sqlite;
+using Npgsql;
 
 namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Redacts secrets in settings.</summary>
-internal static class Secrets
+internal static partial class Secrets
 {
     const string Hidden = "(set, not shown)";
 
@@ -16,29 +19,58 @@ internal static class Secrets
         _ when name == "auth" || (IsNamedIn(name) && name != "require-secret") => Hidden,
         // HTTP users are USER:HASH. SASL users are sections, whose keys are redacted one by one.
         TextSetting when name == "users" => Hidden,
-        TextSetting text when name == "connection-string" => Shown(text.Text),
+        // A connection string can also be under a misspelt key, or under the user's own for a substitution.
+        TextSetting text when name == "connection-string" || HasPassword(text.Text) => Shown(text.Text),
         ListSetting list => $"[{string.Join(", ", list.Elements.Select(element => Shown(name, element)))}]",
         SectionSetting section => $"{{ {string.Join(", ", section.Items.Select(item => $"{item.Key} = {Shown(item.Key, item.Value)}"))} }}",
         _ => HoconWriter.Write(value),
     };
 
-    /// <summary>Returns a connection string without its password.</summary>
+    /// <summary>Returns the parts of a connection string that are known to be harmless.</summary>
     public static string Shown(string connectionString)
+    {
+        var shown = new DbConnectionStringBuilder();
+        var isValid = Parse<NpgsqlConnectionStringBuilder>(connectionString) is not null
+            || Parse<SqliteConnectionStringBuilder>(connectionString) is not null;
+        var parts = Parse<DbConnectionStringBuilder>(connectionString) ?? [];
+        foreach (var key in parts.Keys.Cast<string>())
+        {
+            var isSecret = key is "pwd" or "psw" || IsNamedIn(key);
+            if (isSecret && isValid) continue;
+            var isKnown = new NpgsqlConnectionStringBuilder().ContainsKey(key)
+                || new SqliteConnectionStringBuilder().ContainsKey(key);
+            // Everything after a doubtful part may be the rest of a password with a semicolon.
+            if (isSecret || !isKnown || !IsHarmless($"{parts[key]}")) break;
+            shown[key] = parts[key];
+        }
+        return shown.Count > 0 || connectionString.Length == 0 ? shown.ConnectionString : Hidden;
+    }
+
+    /// <summary>True if a value in a connection string is a plain name, number, address or path.</summary>
+    public static bool IsHarmless(string value) => PlainValue().IsMatch(value) && !Password().IsMatch(value);
+
+    /// <summary>True if the text has a password in the syntax of a connection string or a URL.</summary>
+    public static bool HasPassword(string text) => Password().IsMatch(text);
+
+    /// <summary>True if the text contains the name of a secret.</summary>
+    public static bool IsNamedIn(string text) =>
+        _names.Any(secret => text.Contains(secret, StringComparison.OrdinalIgnoreCase));
+
+    static T? Parse<T>(string connectionString) where T : DbConnectionStringBuilder, new()
     {
         try
         {
-            var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
-            // The rest of an unquoted password with a semicolon becomes part of the next key.
-            foreach (var key in parts.Keys.Cast<string>().ToArray())
-                if (key is "pwd" or "psw" || key.Contains(';') || IsNamedIn(key)) parts.Remove(key);
-            return parts.ConnectionString;
+            return new T { ConnectionString = connectionString };
         }
-        catch (ArgumentException)
+        catch (Exception e) when (e is ArgumentException or FormatException or OverflowException)
         {
-            return Hidden;
+            return null;
         }
     }
 
-    /// <summary>True if the text contains the name of a secret.</summary>
-    public static bool IsNamedIn(string text) => _names.Any(secret => text.Contains(secret, StringComparison.OrdinalIgnoreCase));
+    [GeneratedRegex(@"^[\w .,:/\\()\[\]~+-]*$")]
+    private static partial Regex PlainValue();
+
+    [GeneratedRegex(@"(password|pwd|psw)\s*[=:]|\s(password|pwd|psw)\s|://[^/@]*:[^@]*@", RegexOptions.IgnoreCase)]
+    private static partial Regex Password();
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Config;
@@ -11,7 +12,7 @@ namespace Akka.Zab.Hosting;
 /// A PostgreSQL database as an acknowledged write needs it: the server brings a transaction to its disk before it says
 /// that the transaction is committed.
 /// </summary>
-internal static class PostgresDatabase
+internal static partial class PostgresDatabase
 {
     private const int PatienceSeconds = 5;
 
@@ -92,7 +93,16 @@ internal static class PostgresDatabase
         connection.Query("SELECT pg_is_in_recovery()") is [false];
 
     public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
-        new($"{NameOf(store)} cannot be used: {(cause as PostgresException)?.MessageText ?? cause.Message}", cause);
+        new($"{NameOf(store)} cannot be used: {Reason(store, cause)}", cause);
+
+    /// <summary>The driver and the database quote the host, user or database, which may include a password.</summary>
+    private static string Reason(StoreSettings store, Exception cause) =>
+        MisplacedPassword().IsMatch(store.ConnectionString)
+            ? "a password seems to be part of another value. Write KEY=VALUE;KEY=VALUE, with semicolons."
+            : (cause as PostgresException)?.MessageText ?? cause.Message;
+
+    [GeneratedRegex(@"=[^;]*(password|pwd|psw)\s*=|=[^;]*://[^;]*@", RegexOptions.IgnoreCase)]
+    private static partial Regex MisplacedPassword();
 
     private static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Source}";
 

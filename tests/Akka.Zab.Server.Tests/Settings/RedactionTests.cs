@@ -17,4 +17,36 @@ public class RedactionTests
 
         Assert.Equal(shown, Assert.Single(Differences.Of(resolver.Resolve())).Value);
     }
+
+    [Theory]
+    [InlineData("Host=db;Password=x;Database=zab;Max Auto Prepare=9", "host=db;database=zab;max auto prepare=9")]
+    [InlineData("Data Source=/my data/zab.db", "data source=\"/my data/zab.db\"")]
+    [InlineData("Host=db;Password=a;b=c;Port=1", "host=db")]
+    [InlineData("Host=db;Password=a;Port=tail", "host=db")]
+    [InlineData("Host=db;Username=zab pass=a;Port=1", "host=db")]
+    [InlineData("Host=db;Pasword=a", "host=db")]
+    [InlineData("host=db user=zab password=a", "(set, not shown)")]
+    [InlineData("postgres://zab:a@db/zab?sslmode=require", "(set, not shown)")]
+    [InlineData("Host=zab:a@db", "(set, not shown)")]
+    public void Only_the_harmless_parts_of_a_connection_string_are_shown(string text, string shown) =>
+        Assert.Equal(shown, Secrets.Shown(text));
+
+    [Theory]
+    [InlineData("connection-string = \"Data Source=none.db Password=geheim\"")]
+    [InlineData("connection-string = Host=db;Password=geheim")]
+    [InlineData("connection-string = postgres://zab:geheim@db")]
+    [InlineData("connection-string = \"Host=db;Pwd=a\",geheim b")]
+    [InlineData("connectionString = \"Host=db;Password=geheim\"")]
+    [InlineData("url = \"postgres://zab:geheim@db\"")]
+    [InlineData("provider-name = PostgreSQL, connection-string = \"Host=/none password=geheim\"")]
+    public async Task A_mistaken_connection_string_reveals_no_password(string line)
+    {
+        using var files = new FolderOfFiles();
+        var file = files.Write("zab.conf", $"akka.zab.journal {{\n{line}\n}}");
+
+        var (_, output, errors) = await InProcessCommand.RunAsync("check", file);
+
+        Assert.Contains("line 2", output + errors);
+        Assert.DoesNotContain("geheim", output + errors);
+    }
 }

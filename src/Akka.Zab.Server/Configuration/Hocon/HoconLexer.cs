@@ -105,12 +105,14 @@ internal sealed class HoconLexer(string text, string source)
         return Shown(location, text[start..end].Replace('\\', '/'));
     }
 
-    /// <summary>Redacts a word for an error message if it follows the name of a secret in its line.</summary>
+    /// <summary>Redacts a word for an error message if it may be part of a secret or a connection string.</summary>
     public string Shown(Location location, string word)
     {
         var start = _lineStarts[location.Line - 1];
-        return (source.StartsWith("--", StringComparison.Ordinal) && Secrets.IsNamedIn(source))
-            || Secrets.IsNamedIn(text[start..Math.Min(start + location.Column - 1, text.Length)]) ? "..." : word;
+        var before = (source.StartsWith("--", StringComparison.Ordinal) ? source : "")
+            + text[start..Math.Min(start + location.Column - 1, text.Length)];
+        return Secrets.IsNamedIn(before) || before.Contains("connection-string", StringComparison.Ordinal)
+            || Secrets.HasPassword(before) || Secrets.HasPassword(word) ? "..." : word;
     }
 
     Token Make(TokenKind kind, string value, int length)

@@ -154,7 +154,11 @@ internal sealed class HoconParser
                 continue;
             }
             // HOCON would make the space a part of the key.
-            if (isOver) throw Error(_token, $"a \"=\" or a \"{{\" is missing after {string.Join('.', [.. path, part])}.");
+            if (isOver)
+            {
+                var name = _lexer.Shown(start.Location, string.Join('.', [.. path, part]));
+                throw Error(_token, $"a \"=\" or a \"{{\" is missing after {name}.");
+            }
             var names = _token.Kind == TokenKind.Quoted ? [_token.Text] : _token.Text.Split('.');
             part += names[0];
             foreach (var name in names.AsSpan(1))
