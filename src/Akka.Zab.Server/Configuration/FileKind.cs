@@ -43,6 +43,6 @@ internal static partial class FileKind
     [GeneratedRegex(@"^[^#\s]", RegexOptions.Multiline)]
     private static partial Regex Settings();
 
-    [GeneratedRegex(@"^server\.\d+\s*=")]
+    [GeneratedRegex(@"^server\.\d+\s*=", RegexOptions.IgnoreCase)]
     private static partial Regex ServerLines();
 }

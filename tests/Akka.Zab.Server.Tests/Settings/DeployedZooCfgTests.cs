@@ -164,6 +164,20 @@ public sealed class DeployedZooCfgTests : IDisposable
         return _files.Write($"{id}.cfg", $"dataDir={_files.Folder}/{id}\n{lines}\n");
     }
 
+    [Theory]
+    [InlineData("Server.1=a:2888:3888", "runs alone", "server.1")]
+    [InlineData("server.1=a:2888:3888\nSERVER_2=b:2888:3888", "is not a member", "server.2")]
+    [InlineData("Group.1=1:2", "quorums", "group.1")]
+    [InlineData("Weight.1=2", "quorums", "weight.1")]
+    [InlineData("ZooKeeper.maxclientcnxns=5", "has no effect", "maxClientCnxns")]
+    public void A_misspelt_prefix_is_ignored_and_explained(string lines, string consequence, string spelling)
+    {
+        var plan = FolderOfFiles.Read(_files.Write("zoo.cfg", $"clientPort=2181\n{lines}"));
+
+        Assert.Single(plan.Settings.Members);
+        Assert.Matches($"spelling, so .*{consequence}.* Write {spelling}", Assert.Single(plan.Given.Notes));
+    }
+
     ServerCheck Check(string hocon) => ServerCheck.Of(GivenSettings.Read(new ServerOptions(_files.Write("zab.conf", hocon), null, [], null, false)));
 
     /// <summary>Reads a zoo.cfg, and verifies that its conversion is accepted and means the same.</summary>

@@ -94,13 +94,32 @@ internal sealed partial class ZooKeeperFile
         if (ZooKeeperServers.Reads(line) || ZooKeeperStore.Keys.Contains(line.Key)) return;
         if (!ZooKeeperKeys.All.TryGetValue(line.Key, out var key))
         {
-            _settings.Note(line, ZooKeeperKeys.WhyIgnored(line.Key));
+            _settings.Note(line, WhyMisspelt(line.Key) ?? ZooKeeperKeys.WhyIgnored(line.Key));
             return;
         }
         var supported = key.Nearest(line.Value);
         if (supported != line.Value) _settings.Note(line, $"is read as \"{supported}\", the nearest value that Akka.Zab supports");
         var values = key.Read(supported) ?? throw new HoconException(line.Location, $"{line.Key} must be {key.Expected}, not \"{line.Value}\".");
         foreach (var (path, value) in values) _settings.Set(line.Location, path, value);
+    }
+
+    /// <summary>Explains a key with a misspelt prefix, which ZooKeeper ignores too; null for other keys.</summary>
+    string? WhyMisspelt(string key)
+    {
+        const string ignored = "is ignored because of its spelling, so", prefix = "zookeeper.";
+        var name = key.StartsWith(prefix, StringComparison.OrdinalIgnoreCase) ? key[prefix.Length..] : key;
+        if (Numbered().Match(name) is not { Success: true } match)
+        {
+            name = ZooKeeperKeys.NameOf(name);
+            return ZooKeeperKeys.All.ContainsKey(name) || ZooKeeperStore.Keys.Contains(name)
+                ? $"{ignored} its value has no effect. Write {name}, without the prefix"
+                : name == key ? null : ZooKeeperKeys.WhyIgnored(name);
+        }
+        var kind = match.Groups[1].Value.ToLowerInvariant();
+        var consequence = kind != "server" ? "it does not affect quorums"
+            : _lines.Any(ZooKeeperServers.Reads) ? "that server is not a member of the ensemble"
+            : "each machine with this file runs alone, with its own data";
+        return $"{ignored} {consequence}. Write {kind}.{match.Groups[2].Value}, in lower case";
     }
 
     /// <summary>Opens the client ports that the file names and no others, although the default of the settings is port 2181.</summary>
@@ -182,6 +201,9 @@ internal sealed partial class ZooKeeperFile
         }
         return lines;
     }
+
+    [GeneratedRegex(@"^(server|group|weight)s?[._-]?(\d+)$", RegexOptions.IgnoreCase)]
+    private static partial Regex Numbered();
 
     [GeneratedRegex(@"^\s*[=:]?\s*")]
     private static partial Regex Separator();

@@ -122,7 +122,7 @@ internal static class ZooKeeperKeys
     {
         _ when IsProvider(key) => "has no counterpart: digest, ip and x509 are built in, and for SASL the users or "
             + "the keytab of the JAAS file belong in akka.zab.sasl",
-        _ when key.StartsWith("superUser.", StringComparison.Ordinal) =>
+        _ when key.StartsWith("superUser.", StringComparison.OrdinalIgnoreCase) =>
             "is not read: list all superusers in akka.zab.sasl.super-users",
         _ => "has no counterpart in Akka.Zab",
     };
