@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Migration;
 
@@ -12,6 +13,9 @@ internal sealed class LogFileReader(NumberedFile log, ReadMonitor monitor) : IDi
     private const byte EndMarker = 0x42;
     private const int ChunkBytes = 64 * 1024;
     private const int ProgressBytes = 1024 * 1024;
+
+    // ZooKeeper's default limit for a request, with its margin for a record.
+    private const int UsualRecordBytes = 1025 * 1024;
 
     private readonly FileStream file = log.Open();
     private byte[] buffer = new byte[ChunkBytes];
@@ -76,7 +80,7 @@ internal sealed class LogFileReader(NumberedFile log, ReadMonitor monitor) : IDi
             var length = PrefixOf(head).Length;
             if (length < LogRecordParser.HeaderBytes || LogRecordParser.ZxidOf(head[PrefixBytes..]) >= zxid)
                 return;
-            next = at;
+            (next, lastZxid) = (at, LogRecordParser.ZxidOf(head[PrefixBytes..]) - 1);
             at += PrefixBytes + 1L + length;
         }
     }
@@ -148,10 +152,30 @@ internal sealed class LogFileReader(NumberedFile log, ReadMonitor monitor) : IDi
         }
 
         IsTorn = end > Offset;
+        if (!MayBeInterruptedWrite(end - Offset))
+            throw Fault($"the log is damaged: the {end - Offset} bytes from here are not a record, or part of one");
         var (start, checksum) = (Offset + PrefixBytes, PrefixOf(ReadAt(Offset, PrefixBytes)).Checksum);
         if (HasIntactRecord(Offset + 1, end)
             || (end - start > LogRecordParser.HeaderBytes && checksum == ChecksumAt(start, end - start - 1)))
             throw Fault("the record is damaged: its length or its end marker is wrong");
+    }
+
+    /// <summary>True if a crash can have left the given number of bytes after the last complete record.</summary>
+    private bool MayBeInterruptedWrite(long bytes)
+    {
+        const int Least = PrefixBytes + LogRecordParser.HeaderBytes;
+        // Less than the smallest record cannot hide a write.
+        if (bytes <= Least)
+            return true;
+        var head = ReadAt(Offset, Least).ToArray().AsSpan();
+        if (head.Length < Least)
+            return true;
+        var (checksum, length) = PrefixOf(head);
+        // The last page of a write can reach the disk before its first one.
+        if (checksum == 0 && length == 0)
+            return bytes <= UsualRecordBytes && ReadAt(Offset + bytes - 1, 1) is [EndMarker];
+        return checksum is >= 0 and <= uint.MaxValue && bytes - PrefixBytes <= length
+            && (bytes <= UsualRecordBytes || Zxid.Follows(LogRecordParser.ZxidOf(head[PrefixBytes..]), lastZxid));
     }
 
     private bool HasIntactRecord(long from, long end)

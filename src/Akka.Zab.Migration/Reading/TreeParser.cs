@@ -14,9 +14,12 @@ internal interface IJuteInput
 }
 
 /// <summary>Parses the sessions, ACLs and znodes of a snapshot, which a leader also sends to its learners.</summary>
-/// <param name="readLength">Reads the length of a field, or -1 for null, and refuses an impossible one.</param>
+/// <param name="readLength">Reads a length or a count, or -1 for null, and refuses an impossible one.</param>
 internal sealed class TreeParser(IJuteInput input, Func<int> readLength)
 {
+    // An ACL arrives in one request, and this many entries are over ten times ZooKeeper's default limit for that.
+    private const int MaxAclEntries = 1_000_000;
+
     /// <summary>The highest zxid in any Stat.</summary>
     public long NewestChange { get; private set; }
 
@@ -24,7 +27,7 @@ internal sealed class TreeParser(IJuteInput input, Func<int> readLength)
     public StoredTree Read()
     {
         var sessions = new Dictionary<long, int>();
-        for (var count = input.ReadInt(); count > 0; count--)
+        for (var count = readLength(); count > 0; count--)
             sessions[input.ReadLong()] = input.ReadInt();
         return ReadZnodes(sessions, ReadAcls());
     }
@@ -32,10 +35,13 @@ internal sealed class TreeParser(IJuteInput input, Func<int> readLength)
     private Dictionary<long, IReadOnlyList<Acl>> ReadAcls()
     {
         var acls = new Dictionary<long, IReadOnlyList<Acl>> { [FileFormat.OpenAclKey] = Acl.Open };
-        for (var count = input.ReadInt(); count > 0; count--)
+        for (var count = readLength(); count > 0; count--)
         {
             var (key, entries) = (input.ReadLong(), new List<Acl>());
-            for (var left = input.ReadInt(); left > 0; left--)
+            var left = input.ReadInt();
+            if (left is < -1 or > MaxAclEntries)
+                throw new InvalidDataException($"an ACL with {left} entries is impossible");
+            for (; left > 0; left--)
                 entries.Add(new Acl((Permissions)input.ReadInt(), StoredAcl.Text(ReadText()), StoredAcl.Text(ReadText())));
             acls[key] = StoredAcl.Of([.. entries]);
         }

@@ -212,6 +212,46 @@ public sealed class ReaderFormatTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(0, 500)]
+    [InlineData(0, 2_000_000)]
+    [InlineData(20, 500)]
+    [InlineData(100, 2_000_000)]
+    public void Garbage_at_the_end_of_a_log_is_not_an_incomplete_record(int keptOfSecond, int garbage)
+    {
+        var first = File.ReadAllBytes(files.Log(Record(1, -10, 4000))).Length;
+        var log = files.Log(Record(1, -10, 4000), Record(2, -10, 5000));
+        byte[] bytes = [.. File.ReadAllBytes(log), .. new byte[100]];
+        var kept = keptOfSecond == 100 ? bytes : bytes[..(first + keptOfSecond)];
+        File.WriteAllBytes(log, [.. kept, .. Enumerable.Repeat((byte)'x', garbage)]);
+
+        Assert.Contains("damaged", Assert.Throws<ZooKeeperDataException>(files.Read).Message);
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(0x7878787878787878, false)]
+    public void A_long_incomplete_record_must_continue_the_log(long zxid, bool isTorn)
+    {
+        var log = files.Log(Record(1, -10, 4000), Record(zxid, 5, "/", new string('x', 2_000_000), 1));
+        File.WriteAllBytes(log, File.ReadAllBytes(log)[..^100]);
+
+        if (isTorn)
+            Assert.Contains("incomplete record", Assert.Single(files.Read().Warnings));
+        else
+            Assert.Throws<ZooKeeperDataException>(files.Read);
+    }
+
+    [Theory]
+    [InlineData(int.MaxValue)]
+    [InlineData(-2)]
+    public void An_impossible_number_of_ACL_entries_is_refused_at_once(int count)
+    {
+        files.Write("snapshot.5", [.. Encode([FileFormat.SnapshotMagic, 2, -1L, 0, 1, 1L, count]), .. new byte[1000]]);
+
+        Assert.Equal(36, Assert.Throws<ZooKeeperDataException>(files.Read).Offset);
+    }
+
     [Fact]
     public void The_latest_history_is_that_of_the_highest_epoch_and_then_zxid()
     {
