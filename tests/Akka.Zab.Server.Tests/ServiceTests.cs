@@ -50,6 +50,21 @@ public sealed class ServiceTests : IDisposable
         Assert.Equal(closed is null ? null : Path.Combine(_folder, closed), obstacle);
     }
 
+    [ToolFact("/usr/bin/systemd-analyze")]
+    public async Task The_unit_waits_for_the_mounts_of_its_data()
+    {
+        var config = Path.Combine(_folder, "zab.conf");
+        File.WriteAllText(config, "akka.zab.journal.connection-string = \"Data Source=/fast/journal.db\"");
+        Directory.CreateSymbolicLink($"{_folder}/link", "/not mounted/$1%");
+
+        var (_, unit, _) = await InProcessCommand.RunAsync(
+            "service", "--config", config, "--data", $"{_folder}/link/zab");
+
+        Assert.Contains(
+            $"\nRequiresMountsFor={_folder}/link/zab \"/not mounted/$1%%/zab\" /fast/journal.db\n",
+            unit[..unit.IndexOf("[Service]", StringComparison.Ordinal)]);
+    }
+
     /// <summary>The test opens the notification socket in place of systemd.</summary>
     [Fact]
     [Trait("Tier", "System")]

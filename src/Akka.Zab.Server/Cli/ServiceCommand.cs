@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
+using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli;
@@ -50,9 +51,30 @@ internal static class ServiceCommand
             plan.Settings.MaxConnections)
         {
             DotnetRoot = Environment.GetEnvironmentVariable("DOTNET_ROOT"),
+            DataPaths = DataPaths(plan.Settings),
         });
         WarnOfClosedFiles(user, options.ConfigFile);
         return ExitCode.Ok;
+    }
+
+    /// <summary>Returns the paths of the data, also with their links resolved, which systemd does not do.</summary>
+    static string[] DataPaths(ZabSettings settings)
+    {
+        string?[] paths = [Path.GetFullPath(settings.DataFolder), FileOf(settings.Journal), FileOf(settings.Snapshots)];
+        return [.. paths.OfType<string>().SelectMany(static path => (string[])[path, Resolve(path)]).Distinct()];
+
+        static string? FileOf(StoreSettings store) => DatabaseFiles.NamedFile(store);
+    }
+
+    static string Resolve(string path, int links = 0)
+    {
+        // Linux's limit, which also ends a loop of links.
+        const int MaxLinks = 40;
+        path = Path.TrimEndingDirectorySeparator(path);
+        if (Path.GetDirectoryName(path) is not { } parent || links == MaxLinks) return path;
+        parent = Resolve(parent, links);
+        path = Path.Combine(parent, Path.GetFileName(path));
+        return new FileInfo(path).LinkTarget is { } to ? Resolve(Path.GetFullPath(to, parent), links + 1) : path;
     }
 
     static void WarnOfClosedFiles(string user, string configFile)

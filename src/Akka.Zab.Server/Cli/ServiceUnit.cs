@@ -20,10 +20,11 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
     /// <summary>The value of DOTNET_ROOT, by which the program finds a runtime in an unusual place.</summary>
     public string? DotnetRoot { get; init; }
 
-    // In this setting, systemd expands specifiers but no variables.
-    string RuntimeLine => string.IsNullOrEmpty(DotnetRoot)
-        ? ""
-        : $"\nEnvironment={Quote($"DOTNET_ROOT={DotnetRoot}").Replace("$$", "$", StringComparison.Ordinal)}";
+    /// <summary>The absolute paths of the data folder and the databases.</summary>
+    public IReadOnlyList<string> DataPaths { get; init; } = [];
+
+    string RuntimeLine =>
+        string.IsNullOrEmpty(DotnetRoot) ? "" : $"\nEnvironment={QuoteValue($"DOTNET_ROOT={DotnetRoot}")}";
 
     /// <summary>The unit's text.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"""
@@ -31,6 +32,8 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
         Description=Akka.Zab, {Name.Replace("%", "%%", StringComparison.Ordinal)}
         Wants=network-online.target
         After=network-online.target
+        # Without its data disk, the server would start empty.
+        RequiresMountsFor={string.Join(' ', DataPaths.Select(QuoteValue))}
         # No limit on the number of restarts.
         StartLimitIntervalSec=0
 
@@ -71,4 +74,7 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
             .Replace("%", "%%", StringComparison.Ordinal).Replace("$", "$$", StringComparison.Ordinal);
         return text.Length > 0 && text.All(static c => char.IsAsciiLetterOrDigit(c) || "-_./=:,@%+".Contains(c)) ? text : $"\"{text}\"";
     }
+
+    /// <summary>Quotes the value of a setting in which systemd expands specifiers but no variables.</summary>
+    static string QuoteValue(string value) => Quote(value).Replace("$$", "$", StringComparison.Ordinal);
 }
