@@ -102,13 +102,12 @@ internal static class ReferencePages
         using var help = new StringWriter { NewLine = "\n" };
         var parsed = ZabCommand.Create().Parse($"{command} --help");
         parsed.InvocationConfiguration.Output = help;
-        OptionSpellings.RemoveFrom(parsed.CommandResult.Command);
         // This default is the account that builds the site.
         if (command == "service")
             parsed.CommandResult.Command.Options.OfType<Option<string>>().Single(option => option.Name == "--user")
                 .DefaultValueFactory = null;
         // The program's own action wraps lines to the width of the terminal.
-        _ = command == "" ? parsed.Invoke() : new HelpAction { MaxWidth = 100 }.Invoke(parsed);
+        _ = command == "" ? parsed.Invoke() : GroupedHelpAction.WriteCommand(parsed, new HelpAction { MaxWidth = 100 });
         return SiteFolder.Code($"{help}".Replace(RootCommand.ExecutableName, "zab"), "text");
     }
 }

@@ -8,14 +8,12 @@ namespace Akka.Zab.Server.Cli;
 /// </summary>
 internal static class CommandDetails
 {
-    /// <summary>Returns the description and the details, with each paragraph on one line.</summary>
-    public static string? Describe(Command command)
+    /// <summary>Returns the paragraphs of a command's details, each on one line.</summary>
+    public static IEnumerable<string> Of(Command command)
     {
         var parent = command.Parents.FirstOrDefault();
         var details = Find(parent is null or RootCommand ? command.Name : $"{parent.Name} {command.Name}");
-        if (details is null) return command.Description;
-        var paragraphs = details.ReplaceLineEndings("\n").Split("\n\n").Select(static text => text.Replace('\n', ' '));
-        return command.Description + "\n\n" + string.Join("\n\n", paragraphs);
+        return details?.ReplaceLineEndings("\n").Split("\n\n").Select(static text => text.Replace('\n', ' ')) ?? [];
     }
 
     static string? Find(string name) => name switch
@@ -42,7 +40,8 @@ internal static class CommandDetails
             """,
         "service" => """
             Files that the settings name need absolute paths. The unit keeps --data and --set, and reads environment
-            variables from a file beside the settings: zab.env for zab.conf.
+            variables from a file beside the settings: zab.env for zab.conf. It waits until the data's file systems are
+            mounted.
 
             The unit restarts the server 2 s after every exit, except after code 2 (an invalid command line) or 65 (the
             data needs an operator). Start the unit again after the repair.
@@ -70,6 +69,9 @@ internal static class CommandDetails
             The data is printed byte for byte, with a line break only on a terminal. JSON has the data and the stat.
             """,
         "watch" => """
+            It shows the latest state, so a short-lived znode, or a value that is soon replaced, can be skipped. Use
+            'zab history' to list every change.
+
             The znode need not exist yet. Znodes below one that you may not read are left out. Ctrl-C gives exit code 0,
             and an expired session 1. On Windows, an idle watch does not notice a closed pipe.
 
@@ -80,10 +82,15 @@ internal static class CommandDetails
             consistent state. A subtree that you may not read counts as one znode, and gives exit code 1.
             """,
         "create" => """
-            The option --acl overrides --default-acl. Without either, the ACL is open or inherited. JSON has the path
-            and the stat.
+            The option --acl overrides --default-acl. Without either, the ACL is open or inherited. Values that look
+            like options are handled as by 'zab set'. JSON has the path and the stat.
             """,
-        "set" => "JSON has the new stat.",
+        "set" => """
+            Unless it follows --, a value is refused with exit code 2 if it is nearly an option of set or create, or
+            looks like one for reading input, such as --stdin or --file. Other options are stored, with a warning.
+
+            JSON has the new stat.
+            """,
         "delete" => """
             With -R, up to 120,000 znodes with 32 MiB of paths are deleted in one transaction, which 'zab undo ZXID'
             reverses. Above that, and on ZooKeeper, a failure can leave it partly done. The version is checked once, at

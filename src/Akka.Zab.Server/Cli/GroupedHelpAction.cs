@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using System.Text.RegularExpressions;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -13,13 +14,7 @@ internal sealed class GroupedHelpAction(IReadOnlyList<CommandGroup> groups) : Sy
     public override int Invoke(ParseResult parseResult)
     {
         var command = parseResult.CommandResult.Command;
-        if (command is not RootCommand)
-        {
-            // The standard help lists every alias, without saying which one is the name.
-            OptionSpellings.RemoveFrom(command);
-            command.Description = CommandDetails.Describe(command);
-            return new HelpAction().Invoke(parseResult);
-        }
+        if (command is not RootCommand) return WriteCommand(parseResult, new HelpAction());
 
         var output = parseResult.InvocationConfiguration.Output;
         output.WriteLine(command.Description);
@@ -31,6 +26,24 @@ internal sealed class GroupedHelpAction(IReadOnlyList<CommandGroup> groups) : Sy
         output.WriteLine();
         output.WriteLine("Run 'zab help COMMAND' or 'zab COMMAND --help' for the details of a command.");
         return ExitCode.Ok;
+    }
+
+    /// <summary>Writes a command's summary, usage and options, and then its details.</summary>
+    public static int WriteCommand(ParseResult parsed, HelpAction standard)
+    {
+        var (command, output) = (parsed.CommandResult.Command, parsed.InvocationConfiguration.Output);
+        // The standard help lists every alias, without saying which one is the name.
+        OptionSpellings.RemoveFrom(command);
+        var paragraphs = $"{command.Description}".ReplaceLineEndings("\n").Split("\n\n");
+        command.Description = paragraphs[0];
+        var code = standard.Invoke(parsed);
+        var details = string.Join("\n\n", paragraphs.Skip(1).Concat(CommandDetails.Of(command)));
+        if (details.Length == 0) return code;
+        output.WriteLine("Details:");
+        var wrapped = $@"(.{{1,{Math.Max(20, standard.MaxWidth - 3)}}}|\S+)(?: +|$)|^$";
+        foreach (Match line in Regex.Matches(details, wrapped, RegexOptions.Multiline))
+            output.WriteLine($"  {line.Value}".TrimEnd());
+        return code;
     }
 
     static void WriteTable(TextWriter output, string title, IEnumerable<(string Name, string Summary)> rows)

@@ -70,6 +70,13 @@ public class HelpTests
     }
 
     [Theory]
+    [InlineData("import", "JSON: the counts")]
+    [InlineData("lock", "The program inherits")]
+    [InlineData("watch", "can be skipped")]
+    public void Usage_and_options_come_before_the_details(string command, string detail) =>
+        Assert.Matches($"(?s)Usage:.*Options:.*{detail.Replace(" ", @"\s+")}", HelpOf(command));
+
+    [Theory]
     [InlineData("help", "")]
     [InlineData("help help", "")]
     [InlineData("help members add", "members add")]

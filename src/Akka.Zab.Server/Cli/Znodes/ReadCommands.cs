@@ -65,7 +65,8 @@ internal static class ReadCommands
     }
 
     public static Command Watch() => new ZnodeCommand(
-        "watch", "Prints a znode and its descendants, then every change, until Ctrl-C, a closed pipe or the end of the session.", "zab watch /config")
+        "watch", "Prints a znode and its descendants, then their changes, until Ctrl-C, a closed pipe or the end of "
+        + "the session.", "zab watch /config")
         .Follows(async (client, request, stop) =>
         {
             var visibility = new WatchVisibility(client, request.Path);
