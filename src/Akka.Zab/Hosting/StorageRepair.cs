@@ -133,7 +133,12 @@ internal static class StorageRepair
         try
         {
             var mark = HighWaterMark.Read(folder.Mark, settings.ServerId);
-            return new StorageCheck(settings, config, files).Run(mark) is { } damage ? (files, damage) : null;
+            if (new StorageCheck(settings, config, files).Run(mark) is not { } damage)
+                return null;
+            // An application's empty table looks damaged, but must not be moved aside. This throws if it is one.
+            if (mark is null or { Row: 0 } && settings.Journal.ConnectionString.Length > 0)
+                SharedJournal.FindOtherRows(settings.Journal, config);
+            return (files, damage);
         }
         catch (UnverifiableException)
         {

@@ -8,6 +8,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 using Akka.Zab.Tests.Journal;
 using LinqToDB;
+using Microsoft.Data.Sqlite;
 using Npgsql;
 
 namespace Akka.Zab.Tests.Hosting;
@@ -31,6 +32,23 @@ public sealed class ApplicationDatabaseTests(SharedPostgres postgres) : IClassFi
 
     [Fact]
     public Task A_SQLite_table_that_the_member_cannot_write_is_refused() => AssertRefusedAsync(Sqlite, SqliteFile);
+
+    [Fact]
+    public async Task An_empty_SQLite_table_of_the_application_is_refused_and_not_taken_for_damage()
+    {
+        await PersistAsync(Store(Events, Sqlite, SqliteFile));
+        using (var database = new SqliteConnection(SqliteFile))
+        {
+            database.Open();
+            using var clear = new SqliteCommand("DELETE FROM journal", database);
+            clear.ExecuteNonQuery();
+        }
+        using var system = Create(Member(Sqlite, SqliteFile));
+
+        var refusal = Assert.Throws<ConfigurationException>(() => Zab.Get(system));
+
+        Assert.Matches("no column 'tags'.*schema-name", refusal.Message);
+    }
 
     [PostgresFact]
     public async Task A_PostgreSQL_table_that_the_member_cannot_write_is_refused_and_a_schema_helps()
