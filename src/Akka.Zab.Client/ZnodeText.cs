@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 
 namespace Akka.Zab.Client;
 
@@ -17,6 +18,11 @@ internal static class ZnodeText
             : text.EndsWith('\n') ? text[..^1]
             : text;
     }
+
+    /// <summary>Says why a document was refused. A parser's own message quotes it, and it may hold secrets.</summary>
+    public static string Fault(Exception failure) => failure is JsonException { LineNumber: { } line } json
+        ? $"the error is in line {line + 1}, at byte {json.BytePositionInLine + 1}."
+        : $"a value was refused with {failure.GetType().Name}.";
 
     /// <summary>Returns the text as UTF-8 without a byte-order mark, as JSON readers require.</summary>
     public static ReadOnlySpan<byte> Json(byte[]? data) => data switch

@@ -64,7 +64,8 @@ public static class ZabHostExtensions
         {
             throw new InvalidOperationException(
                 $"{nameof(AddZabConfiguration)} needs a client with a connection string. Before it, call "
-                + (client.Length == 0 ? "AddZabClient." : $"AddKeyedZabClient(\"{client}\")."));
+                + (client.Length == 0 ? "AddZabClient." : $"AddKeyedZabClient(\"{client}\").")
+                + " An embedded member starts after the configuration, so it cannot provide it.");
         }
         builder.Configuration.AddZab(source =>
         {

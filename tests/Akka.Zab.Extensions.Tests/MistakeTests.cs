@@ -124,6 +124,25 @@ public sealed class MistakeTests(OneServer server) : IAsyncLifetime
         await OneServer.UntilAsync(() => _builder.Configuration["Limit"] == "2");
     }
 
+    [Theory]
+    [InlineData("""{ "Enabled": ture, "Password": "hunter2" }""", "line 1")]
+    [InlineData("""{ "Limit": "hunter2" }""", "'Limit'")]
+    public async Task A_mistake_is_logged_without_the_values(string document, string place)
+    {
+        await SetAsync("/json", "{}");
+        _builder.Configuration.AddZab(source =>
+            (source.ConnectionString, source.Path, source.Format) = (_root, "/json", ZabConfigurationFormat.Json));
+        await StartAsync();
+        using var listener = ChangeToken.OnChange(
+            ((IConfiguration)_builder.Configuration).GetReloadToken,
+            () => _builder.Configuration.GetValue<int>("Limit"));
+
+        await SetAsync("/json", document);
+
+        await OneServer.UntilAsync(() => IsLogged("configuration at /json"));
+        Assert.Equal((true, false), (IsLogged(place), IsLogged("hunter2")));
+    }
+
     [Fact]
     public async Task A_failed_manual_reload_does_not_fail_the_next()
     {

@@ -27,6 +27,9 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles)
         await LoggedAsync("/c", "invalid");
         Assert.IsType<ArgumentOutOfRangeException>(pool.Invalid?.InnerException);
         Assert.Equal(1, pool.Current?.Size);
+        await zab.SetDataAsync("/c", Bytes("""{ "Size": ture, "Password": "hunter2" }"""));
+        await LoggedAsync("/c", "line 1");
+        Assert.DoesNotContain(_log, static line => line.Contains("hunter2"));
 
         await zab.SetDataAsync("/c", Bytes("""{ "Size": 2 }"""));
         await pool.ReadAsync(Patient).FirstAsync(static now => now?.Size == 2);

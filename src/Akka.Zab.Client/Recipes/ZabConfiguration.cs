@@ -147,7 +147,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         catch (Exception e) when (e is JsonException || _settings.IsLoaded)
         {
             _invalid = e as JsonException ?? new JsonException(e.Message, e);
-            _source.Warn($"The document at {_path} is invalid, so the settings are unchanged: {e.Message}");
+            _source.Warn($"The document at {_path} is invalid, and is ignored: {ZnodeText.Fault(e)}");
             return;
         }
         _invalid = null;

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Logging;
 
@@ -17,7 +18,8 @@ internal sealed partial class ConfigurationErrors(ZabConfigurationOptions option
     /// <summary>Reports a failure, and throws nothing.</summary>
     public void Report(Exception failure)
     {
-        var text = failure.Message;
+        var causes = new AggregateException(failure).Flatten().InnerExceptions.Select(static cause => cause.Message);
+        var text = QuotedValue().Replace(string.Join(' ', causes), "the value at '");
         try
         {
             options.OnError?.Invoke(failure);
@@ -58,6 +60,10 @@ internal sealed partial class ConfigurationErrors(ZabConfigurationOptions option
             _early.Clear();
         }
     }
+
+    // The binder quotes a value that it cannot convert, which may be a secret under the wrong key.
+    [GeneratedRegex("configuration value '.*?' at '", RegexOptions.Singleline)]
+    private static partial Regex QuotedValue();
 
     [LoggerMessage(LogLevel.Warning, "Akka.Zab configuration at {Path}: {Reason}")]
     private static partial void LogFailure(ILogger log, string path, string reason);

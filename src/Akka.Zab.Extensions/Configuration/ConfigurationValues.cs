@@ -48,7 +48,7 @@ internal static class ConfigurationValues
         }
         catch (JsonException e)
         {
-            throw new FormatException($"The data of {path} is not JSON: {e.Message}", e);
+            throw new FormatException($"The data of {path} is not JSON: {ZnodeText.Fault(e)}", e);
         }
     }
 
