@@ -50,7 +50,10 @@ internal sealed class DiagnosisCheck(IReadOnlyList<ServerProcess> servers, Clien
             // A full disk also stops the history and the backups, until their next attempt. The limits are low.
             Finding[] findings =
                 [.. diagnosis.Findings.Where(one => one.Kind is not (FindingKind.Upkeep or FindingKind.TreeFull))];
-            if (diagnosis.CanWrite == true && isExpected(findings))
+            // Three servers with a fault have none to spare, unless the faulty one is only slow.
+            var hasFalseSpare = servers.Count == 3 && findings is [{ Kind: not FindingKind.JournalSlow }]
+                && diagnosis.Detail.Contains("may fail without", StringComparison.Ordinal);
+            if (diagnosis.CanWrite == true && isExpected(findings) && !hasFalseSpare)
             {
                 Console.WriteLine($"  after {waiting.Elapsed.TotalSeconds:0} s, {rule}");
                 return;

@@ -39,6 +39,9 @@ internal sealed record ServerReport(string Address, string Role)
     /// <summary>Its <c>acl.inherit</c>; null if it does not answer <c>mntr</c>.</summary>
     public bool? InheritsAcls { get; init; }
 
+    /// <summary>How much of its memory limit the tree takes, in percent; 0 if it does not say.</summary>
+    public int TreePercent { get; init; }
+
     public long Zxid { get; init; }
     public long Sessions { get; init; }
     public long Connections { get; init; }
@@ -147,6 +150,9 @@ internal sealed record ServerReport(string Address, string Role)
                 + Number(values.GetValueOrDefault("zk_local_sessions")),
             Epoch = values.TryGetValue("zk_peer_epoch", out var epoch) ? Number(epoch) : Epoch,
             EnsembleId = Number(values.GetValueOrDefault("zk_ensemble_id")),
+            TreePercent = Number(values.GetValueOrDefault("zk_tree_limit_bytes")) is > 0 and var limit
+                ? (int)(100.0 * Number(values.GetValueOrDefault("zk_tree_bytes")) / limit)
+                : 0,
             InheritsAcls = values.Count == 0 ? null : values.ContainsKey("zk_acl_inherit"),
             SyncedFollowers = values.TryGetValue("zk_synced_followers", out var synced) ? Number(synced) : null,
         };

@@ -10,16 +10,16 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> Of(Survey survey)
     {
-        if (survey[survey.Leader] is { TreePercent: >= NearlyFullPercent and var percent })
-        {
-            yield return new(
-                FindingKind.TreeFull, [survey.Leader],
-                $"The tree is {(percent < 99 ? "nearly " : "")}full: it takes {percent}% of its memory limit",
-                "Writes that do not fit are refused. Delete znodes, or give every server more memory "
-                + "(akka.zab.memory.max-tree).");
-        }
+        if (OfSize(survey[survey.Leader]?.TreePercent ?? 0, [survey.Leader]) is { } full) yield return full;
         if (OfDigests(survey) is { } mismatch) yield return mismatch;
     }
+
+    /// <summary>Reports a tree that takes this percentage of the leader's limit; null if it has room.</summary>
+    public static Finding? OfSize(int percent, int[] leader) => percent < NearlyFullPercent ? null : new(
+        FindingKind.TreeFull, leader,
+        $"The tree is {(percent < 99 ? "nearly " : "")}full: it takes {percent}% of its memory limit",
+        "Writes that do not fit are refused. Delete znodes, or give every server more memory "
+        + "(akka.zab.memory.max-tree).");
 
     private static Finding? OfDigests(Survey survey)
     {

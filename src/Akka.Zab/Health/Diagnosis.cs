@@ -72,7 +72,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         findings.AddRange(DataFindings.Of(survey));
         findings.AddRange(
             from state in survey.States
-            // Backups also fail because their server is outside the quorum, which has its own finding.
+                // Backups also fail because their server is outside the quorum, which has its own finding.
             from warning in state.Warnings
             where state.Serves || !warning.StartsWith("Backups", StringComparison.Ordinal)
             group state.Id by warning into same

@@ -68,6 +68,16 @@ public sealed class AllClearTests
         Assert.Contains(text, $"{Assert.Single(Diagnosis.Of([leader]).Findings)}");
     }
 
+    [Theory]
+    [InlineData(89, 0)]
+    [InlineData(100, 1)]
+    public void The_full_tree_of_an_old_leader_is_a_finding(int bytes, int findings)
+    {
+        var leader = new ServerReport("a:1", "leader").WithMntr($"zk_tree_bytes\t{bytes}\nzk_tree_limit_bytes\t100\n");
+        var diagnosis = EnsembleStatus.Of([leader], [[]]).Diagnosis;
+        Assert.Equal(findings, diagnosis.Findings.Count(finding => finding.Kind == FindingKind.TreeFull));
+    }
+
     [Fact]
     public void A_new_server_that_copies_the_data_blames_no_settings()
     {

@@ -34,6 +34,9 @@ public sealed class ReplicaGuardTests : IDisposable
         await Poll.UntilAsync(
             async () => await MismatchesAsync(wrong) >= 2 && await MismatchesAsync(leader) >= 2, Timeout);
         Assert.Equal(0, await MismatchesAsync(right));
+        var member = Zab.Get(_ensemble.Servers[leader]);
+        var status = await (await member.Actors).Peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout);
+        Assert.Equal([wrong], member.Health.Local.Describe(status).Diverged.ToArray());
         await _ensemble.StopAsync(wrong);
         Assert.Contains(KeptLog.Of(system), line => line.Contains("digest mismatch at zxid", StringComparison.Ordinal)
             && line.Contains("only copy of acknowledged writes", StringComparison.Ordinal));

@@ -24,7 +24,7 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
         if (isSplit) return new(reports, new(null, Diagnosis.CannotTell, "The servers are in different ensembles."));
         ServerState[] states =
             [.. surveys.SelectMany(static one => one.Take(1)), .. surveys.SelectMany(static one => one.Skip(1))];
-        if (states.Length == 0) return new(reports, FromRoles(reports));
+        if (states.Length == 0) return new(reports, WithFullTree(FromRoles(reports), reports));
 
         var (diagnosis, survey) = (Diagnosis.Of(states), new Survey(states));
         if (diagnosis.Leader == 0 && reports.Any(static report => report is { Id: null, Serves: true }))
@@ -32,7 +32,7 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
         else if (diagnosis.CanWrite == true && DoubtOldServers(reports, survey) is { } doubt)
             diagnosis = diagnosis with { CanWrite = null, Verdict = Diagnosis.CannotTell, Detail = doubt };
         reports = [.. reports.Select(report => Identify(report, reports, survey))];
-        return new(reports, WithUnreachable(diagnosis, reports, survey))
+        return new(reports, WithUnreachable(WithFullTree(diagnosis, reports), reports, survey))
         {
             Survey = survey,
             IsSettled = !survey.States.Any(static state => state.Contacts.ContainsValue(Contact.Pending))
@@ -53,6 +53,14 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
             : $"Server {survey.Leader} leads. {ServerReport.DescribeStalls(stalled)}";
     }
 
+    /// <summary>A leader before 0.7 reports the size of its tree only in <c>mntr</c>.</summary>
+    static Diagnosis WithFullTree(Diagnosis diagnosis, ServerReport[] reports) =>
+        diagnosis.Findings.All(static finding => finding.Kind != FindingKind.TreeFull)
+        && Array.Find(reports, static report => report.Leads) is { } leader
+        && DataFindings.OfSize(leader.TreePercent, leader.Id is { } id ? [id] : []) is { } full
+            ? diagnosis with { Findings = [.. diagnosis.Findings, full] }
+            : diagnosis;
+
     /// <summary>Explains the rows without an answer, if the servers themselves do not miss that member.</summary>
     static Diagnosis WithUnreachable(Diagnosis diagnosis, ServerReport[] reports, Survey survey)
     {
@@ -70,7 +78,8 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
                 .. failed.Select(static report => new Finding(
                     FindingKind.ClientPortUnreachable, report.Id is { } id ? [id] : [],
                     $"The client port {report.Address} is unreachable from here: {report.Failure}",
-                    "Check the address, firewall rules, TLS options and connection limits.")),
+                    "Check the address, firewall rules, TLS options and connection limits. "
+                    + "If that server was removed, take it out of the list.")),
             ],
         };
     }
