@@ -7,9 +7,13 @@ namespace Akka.Zab.Client.Remoting;
 /// then at doubling intervals with the number of suppressed lines. There is no timer, so callers report a condition
 /// for as long as it lasts. Thread-safe.
 /// </summary>
+/// <remarks>
+/// A line may name its culprit, such as a client's host. Each culprit also gets a line at doubling intervals of its
+/// own, so that one cannot hide another.
+/// </remarks>
 internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, TimeProvider time)
 {
-    /// <summary>Further kinds share one limit.</summary>
+    /// <summary>Further kinds share one limit, and further culprits have only that of their kind.</summary>
     public const int MaxKinds = 50;
 
     private const int MaxKindLength = 300;
@@ -20,7 +24,7 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     /// <summary>A flapping kind is logged at once this many times, and then once per first interval.</summary>
     private const int MaxRestarts = 3;
 
-    private readonly Dictionary<string, Kind> _kinds = [];
+    private readonly Dictionary<string, Kind> _kinds = [], _culprits = [];
     private readonly Kind _overflow = new();
 
     public LimitedLog(ILoggingAdapter log, TimeProvider time)
@@ -34,13 +38,15 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
 
     public int LinesPerInterval { get; init; } = 1;
 
-    public void Warn(string kind, string text) => Write(LogLevel.WarningLevel, kind, text);
+    public void Warn(string kind, string text, string? culprit = null) =>
+        Write(LogLevel.WarningLevel, kind, text, culprit: culprit);
 
-    public void Info(string kind, string text) => Write(LogLevel.InfoLevel, kind, text);
+    public void Info(string kind, string text, string? culprit = null) =>
+        Write(LogLevel.InfoLevel, kind, text, culprit: culprit);
 
-    public void Write(LogLevel level, string kind, string text, Exception? cause = null)
+    public void Write(LogLevel level, string kind, string text, Exception? cause = null, string? culprit = null)
     {
-        if (Admit(kind, text) is { } line) write(level, cause, line);
+        if (Admit(kind, text, culprit) is { } line) write(level, cause, line);
     }
 
     /// <summary>Logs at INFO that a condition has ended, if a line has reported it since its last end.</summary>
@@ -60,32 +66,39 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     }
 
     /// <summary>Records an occurrence, and returns the line for the caller to write; null if none is due.</summary>
-    public string? Admit(string kind, string text) =>
-        TryTake(kind, out var suppressed) ? WithCount(text, suppressed) : null;
+    public string? Admit(string kind, string text, string? culprit = null) =>
+        TryTake(kind, out var suppressed, culprit) ? WithCount(text, suppressed) : null;
 
     /// <summary>Records an occurrence, and returns true if a line is due.</summary>
-    public bool TryTake(string kind, out long suppressed)
+    public bool TryTake(string kind, out long suppressed, string? culprit = null)
     {
         lock (_kinds)
         {
             var now = time.GetTimestamp();
-            var state = Find(KeyOf(kind), now);
-            if (IsQuiet(state, now))
-            {
-                (state.Lines, state.Restarts, state.Interval) = (0, 0, FirstInterval);
-            }
-            else if (time.GetElapsedTime(state.Since, now) >= state.Interval)
-            {
-                state.Lines = 0;
-                if (state.IsReported) state.Interval = new(Math.Min(2 * state.Interval.Ticks, MaxInterval.Ticks));
-            }
-            state.SeenAt = now;
+            var state = Find(_kinds, kind, now) ?? _overflow;
+            var isDue = Take(state, LinesPerInterval, now);
+            if (culprit is not null && Find(_culprits, $"{culprit} {kind}", now) is { } own) isDue |= Take(own, 1, now);
             suppressed = state.Suppressed++;
-            if (state.Lines == LinesPerInterval) return false;
-            if (state.Lines++ == 0) state.Since = now;
-            (state.Suppressed, state.IsReported) = (0, true);
-            return true;
+            if (isDue) state.Suppressed = 0;
+            return isDue;
         }
+    }
+
+    private bool Take(Kind state, int maxLines, long now)
+    {
+        if (IsQuiet(state, now))
+        {
+            (state.Lines, state.Restarts, state.Interval) = (0, 0, FirstInterval);
+        }
+        else if (time.GetElapsedTime(state.Since, now) >= state.Interval)
+        {
+            state.Lines = 0;
+            if (state.IsReported) state.Interval = new(Math.Min(2 * state.Interval.Ticks, MaxInterval.Ticks));
+        }
+        state.SeenAt = now;
+        if (state.Lines == maxLines) return false;
+        if (state.Lines++ == 0) state.Since = now;
+        return state.IsReported = true;
     }
 
     private static string WithCount(string text, long suppressed)
@@ -100,16 +113,18 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     private bool IsQuiet(Kind state, long now) =>
         state.SeenAt is not { } seen || time.GetElapsedTime(seen, now) >= QuietIntervals * FirstInterval;
 
-    private Kind Find(string key, long now)
+    /// <summary>Returns the entry of a name; null if the table has no room for it.</summary>
+    private Kind? Find(Dictionary<string, Kind> table, string name, long now)
     {
-        if (_kinds.TryGetValue(key, out var state)) return state;
-        if (_kinds.Count == MaxKinds)
+        var key = KeyOf(name);
+        if (table.TryGetValue(key, out var state)) return state;
+        if (table.Count == MaxKinds)
         {
-            var (oldestKey, oldest) = _kinds.MinBy(static pair => pair.Value.SeenAt);
-            if (!IsQuiet(oldest, now)) return _overflow;
-            _kinds.Remove(oldestKey);
+            var (oldestKey, oldest) = table.MinBy(static pair => pair.Value.SeenAt);
+            if (!IsQuiet(oldest, now)) return null;
+            table.Remove(oldestKey);
         }
-        return _kinds[key] = new Kind();
+        return table[key] = new Kind();
     }
 
     private sealed class Kind

@@ -34,7 +34,8 @@ internal sealed class WatchRefusals(ILoggingAdapter log, TimeProvider time)
             $"Session 0x{client.SessionId:x} {outcome}: its watches take "
             + $"{MiB(watches.BytesOf(client.Connection)):0.0#} MiB, and all watches {MiB(watches.Bytes):0.0#} MiB of "
             + $"{MiB(watches.MaxBytes):0.0#} MiB (akka.zab.memory.max-watches), of which one connection gets at most "
-            + $"two thirds. Use fewer watches, such as one recursive watch, or give the server more memory."));
+            + $"two thirds. Use fewer watches, such as one recursive watch, or give the server more memory."),
+            culprit: $"{client.SessionId}");
     }
 
     private static double MiB(long bytes) => bytes / 1048576.0;

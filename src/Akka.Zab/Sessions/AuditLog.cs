@@ -37,7 +37,7 @@ internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
     /// <param name="remote">The client's address and port, or the path of its actor.</param>
     public void LogFailedLogin(string user, string remote)
     {
-        if (!_logins.TryTake("login", out var suppressed)) return;
+        if (!_logins.TryTake("login", out var suppressed, ClientText.Host(remote))) return;
         // The field "user" is left out, because it names who a client is, not who it claims to be.
         var line = LineOf("", remote, "login", "failure");
         Add(line, "login", user);

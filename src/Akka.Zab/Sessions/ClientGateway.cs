@@ -43,7 +43,9 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest, Cert
                     "version",
                     $"A client at {ClientText.Clean(Sender.Path.Address.ToString())} is refused: "
                     + $"it speaks the versions {connect.OldestVersion} to "
-                    + $"{connect.NewestVersion} of the protocol, this server {ClientVersion.Oldest} to {ClientVersion.Newest}.");
+                    + $"{connect.NewestVersion} of the protocol, "
+                    + $"this server {ClientVersion.Oldest} to {ClientVersion.Newest}.",
+                    culprit: Sender.Path.Address.Host);
                 Sender.Tell(new ConnectRefused(DisconnectReason.ProtocolError), Self);
                 break;
             case Connect connect when !Sender.IsNobody():

@@ -22,6 +22,13 @@ internal static class ClientText
             ? system.ToString()
             : remote);
 
+    /// <summary>Returns <see cref="Address"/> without its port, which changes when a client reconnects.</summary>
+    public static string Host(string remote)
+    {
+        var address = Address(remote);
+        return address.LastIndexOf(':') is > 0 and var colon ? address[..colon] : address;
+    }
+
     /// <summary>Lists logins without password hashes, as in <c>super, digest:admin</c>; empty if none.</summary>
     public static string Logins(Identities who, bool hidesSuper)
     {

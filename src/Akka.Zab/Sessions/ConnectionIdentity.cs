@@ -81,8 +81,9 @@ internal sealed class ConnectionIdentity(
     private Reply Refuse(SaslSettings sasl, string why)
     {
         RecordFailure();
-        var text = $"The SASL login of session 0x{opening.SessionId:x} is refused: {why}.";
-        if (settings.SaslRefusals.Admit(why, text) is { } line) log().Info("{0}", line);
+        var host = ClientText.Host(opening.Remote);
+        var text = $"The SASL login of session 0x{opening.SessionId:x} is refused: {why}. The client is at {host}.";
+        if (settings.SaslRefusals.Admit(why, text, host) is { } line) log().Info("{0}", line);
         var required = settings.RequiredSchemes.Contains(Identities.Sasl);
         if (sasl.AllowFailed && !required) return new SaslReply(null);
         return new ErrorReply(required ? ZabError.SessionClosedRequireAuth : ZabError.AuthFailed);

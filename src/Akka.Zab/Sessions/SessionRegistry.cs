@@ -102,7 +102,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 _refusals.Info(
                     nameof(DisconnectReason.Behind),
                     $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this "
-                    + $"server has only applied 0x{ahead.Applied:x}. The client has to try another server.");
+                    + $"server has only applied 0x{ahead.Applied:x}. The client has to try another server.",
+                    ClientText.Host(ahead.Remote));
                 break;
             case RestoreFailed failed:
                 OnRestoreFailed(failed);
@@ -230,7 +231,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         if (!_failedRestores.IsBarred(failed.SessionId)) return;
         const string why = "its watches cannot be restored within memory.max-watches, client-port.max-request and "
             + "max-outstanding-requests. It expires unless another server accepts them";
-        _refusals.Warn(nameof(RestoreFailed), $"Session 0x{failed.SessionId:x} is refused: {why}.");
+        var session = $"0x{failed.SessionId:x}";
+        _refusals.Warn(nameof(RestoreFailed), $"Session {session} is refused: {why}.", session);
     }
 
     private void Upgrade(SessionUpgraded upgraded, IActorRef session)

@@ -39,6 +39,18 @@ public sealed class LimitedLogTests
     }
 
     [Fact]
+    public void Each_culprit_is_named_and_a_crowd_hides_no_other_kind()
+    {
+        foreach (var host in "xxyxy") _log.Warn("a", $"{host}", culprit: $"{host}");
+        Assert.Equal(["x", "y (Similar lines suppressed: 1.)"], _lines);
+
+        for (var i = 0; i < 200; i++) _log.Warn("a", "refused", culprit: $"{i}");
+        Assert.Equal(LimitedLog.MaxKinds, _lines.Count);
+        _log.Warn("b", "another kind", culprit: "z");
+        Assert.Equal("another kind", _lines[^1]);
+    }
+
+    [Fact]
     public void Too_many_kinds_share_one_limit_until_others_are_quiet()
     {
         for (var round = 1; round <= 2; round++, _time.Advance(TimeSpan.FromMinutes(5)))

@@ -54,7 +54,8 @@ internal sealed class PeerFilter
         var epoch = Math.Max(highestEpoch, EpochClock.At(host.WallClock));
         if (MessageCheck.WhyNot(message, host.Context.Self, epoch, round) is not { } reason)
             return message;
-        log.Warn($"{message.GetType()}", $"A message from {sender.Path.Address} is invalid, and is ignored: {reason}.");
+        var from = $"{sender.Path.Address}";
+        log.Warn($"{message.GetType()}", $"A message from {from} is invalid, and is ignored: {reason}.", from);
         if (message is LinkMessage { Link: var link } and not FollowerInfo)
             return new LinkBroken(link, reason);
         return null;
@@ -81,7 +82,7 @@ internal sealed class PeerFilter
         }
         catch (SerializationException damaged)
         {
-            log.Warn("damaged", $"A message from {from} cannot be read, and is ignored: {damaged.Message}");
+            log.Warn("damaged", $"A message from {from} cannot be read, and is ignored: {damaged.Message}", $"{from}");
             return null;
         }
     }
@@ -104,7 +105,11 @@ internal sealed class PeerFilter
         var from = sender.Path.Address;
         host.Metrics.ServersRefused.Add(1);
         events.Publish(new SecretMismatch(from));
-        log.Warn("no secret", $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. Set the same secret on both.");
+        log.Warn(
+            "no secret",
+            $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. "
+            + "Set the same secret on both.",
+            $"{from}");
         // The reply makes the other server log the mismatch too.
         if (authenticator!.Knows(from))
             sender.Tell(authenticator.Introduce([], from), host.Me);
@@ -114,7 +119,11 @@ internal sealed class PeerFilter
     private object? LackSecret(Address from)
     {
         events.Publish(new SecretMismatch(from));
-        log.Warn("secret", $"The server at {from} has an akka.zab.secret, and this one has none. They ignore each other until both have the same.");
+        log.Warn(
+            "secret",
+            $"The server at {from} has an akka.zab.secret, and this one has none. "
+            + "They ignore each other until both have the same.",
+            $"{from}");
         return null;
     }
 
