@@ -64,7 +64,8 @@ internal sealed class ClientConnection : IClientSink
         _requests = new RequestReader(limits);
         _largeRequests = new LargeRequestGate(_state, budget, limits.StallTimeout);
         _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
-        _replies = new ReplyWriter(transport.Output, _state, _flow, limits, fault => onFault(this, fault));
+        _replies = new ReplyWriter(
+            transport.Output, _state, _flow, limits, fault => onFault(this, fault), why => OnRefused?.Invoke(why));
         _direct = new DirectReader(_state, _requests, _flow, _replies, limits);
         _lane = limits.RequestLane;
     }
@@ -74,6 +75,9 @@ internal sealed class ClientConnection : IClientSink
 
     /// <summary>Whether the connection uses TLS.</summary>
     public bool IsSecure { get; init; }
+
+    /// <summary>Receives what a limit did to the client, as the predicate of a sentence.</summary>
+    public Action<string>? OnRefused { get; init; }
 
     /// <summary>The session's id; 0 until the session is attached.</summary>
     public long SessionId => _session?.SessionId ?? 0;
@@ -223,6 +227,9 @@ internal sealed class ClientConnection : IClientSink
             switch (end)
             {
                 case BatchEnd.BadFrame:
+                    OnRefused?.Invoke(
+                        "is disconnected: a request's length is invalid or far above akka.zab.client-port.max-request");
+                    return;
                 case BatchEnd.Incomplete when result.IsCompleted:
                     return;
                 case BatchEnd.LastRequest:

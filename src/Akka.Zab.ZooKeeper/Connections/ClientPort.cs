@@ -171,7 +171,8 @@ internal sealed class ClientPort : IAsyncDisposable
             _refusals.Warn(
                 nameof(ConnectionTable),
                 $"The client {remote} is refused: the limit of connections is reached "
-                + "(max-connections-per-address or max-connections of akka.zab.client-port).");
+                + "(max-connections-per-address or max-connections of akka.zab.client-port).",
+                culprit: $"{remote.Address}");
             return;
         }
         try
@@ -207,6 +208,7 @@ internal sealed class ClientPort : IAsyncDisposable
             OnFault, _budget, certificate)
         {
             IsSecure = transport is TlsTransport,
+            OnRefused = why => _refusals.Warn(why, $"The client {remote} {why}.", $"{remote.Address}"),
         };
         _connections.Add(connection);
         try

@@ -16,9 +16,14 @@ internal readonly record struct EncodedOutput(long Bytes, int Replies, int Event
 /// Holds the replies and events that a session has delivered, and encodes them on demand. Queued replies only reference the
 /// tree's data, so a slow client costs little memory. The caller holds the connection's lock.
 /// </summary>
-internal sealed class ReplyQueue(ConnectionLimits limits)
+internal sealed class ReplyQueue(ConnectionLimits limits, Action<string> onRefused)
 {
-    readonly ReplyEncoder _encoder = new(limits.MaxReply, limits.Refusals);
+    readonly ReplyEncoder _encoder = new(limits.MaxReply, () =>
+    {
+        Interlocked.Increment(ref limits.Refusals.LongReplies);
+        onRefused("is refused a reply that exceeds akka.zab.client-port.max-reply");
+    });
+
     readonly Queue<ClientOutput[]> _deliveries = new();
     int _nextOfFirst;
     long _costSinceEmpty;

@@ -16,10 +16,12 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <param name="flow">Is told which requests are answered.</param>
 /// <param name="limits">The limits of one connection.</param>
 /// <param name="onFault">Receives the exception if a reply cannot be encoded.</param>
+/// <param name="onRefused">Receives what a limit did to the client.</param>
 internal sealed class ReplyWriter(
-    PipeWriter output, ConnectionState state, FlowControl flow, ConnectionLimits limits, Action<Exception> onFault)
+    PipeWriter output, ConnectionState state, FlowControl flow, ConnectionLimits limits, Action<Exception> onFault,
+    Action<string> onRefused)
 {
-    readonly ReplyQueue _queue = new(limits);
+    readonly ReplyQueue _queue = new(limits, onRefused);
     long _maxQueued = limits.MaxWaitingOutputs;
     bool _isWriting;
     bool _closeWhenSent;
@@ -60,7 +62,11 @@ internal sealed class ReplyWriter(
         {
             if (state.IsClosed || _closeWhenSent) return;
             _queue.Add(outputs);
-            if (IsBlocked && _queue.Count > _maxQueued) state.Close();
+            if (IsBlocked && _queue.Count > _maxQueued)
+            {
+                onRefused("is disconnected: it does not read its replies and events fast enough");
+                state.Close();
+            }
             ReleaseBudgetIfStalled();
             if (_isWriting) return;
             _isWriting = true;

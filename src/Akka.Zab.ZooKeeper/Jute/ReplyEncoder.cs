@@ -21,8 +21,8 @@ internal enum AfterReply
 /// The longest reply to a read, in bytes; in the place of a longer one there is an error. What a write has done is told
 /// at any length.
 /// </param>
-/// <param name="refusals">Counts the replies that were too long.</param>
-internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refusals? refusals = null)
+/// <param name="onTooLong">Called for each reply that is too long.</param>
+internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Action? onTooLong = null)
 {
     const int EventXid = -1;
     const int PingXid = -2;
@@ -132,7 +132,7 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
 
     void TooLong(ref JuteWriter writer, in ClientOutput output)
     {
-        if (refusals is not null) Interlocked.Increment(ref refusals.LongReplies);
+        onTooLong?.Invoke();
         Bare(ref writer, output.Xid, output.Zxid, ZabError.MarshallingError);
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
 using Akka.Zab.Queries;
@@ -63,6 +64,8 @@ internal sealed partial class SessionActor
         var requestId = isTracked ? _queue.AddTracked(request.Xid) : _queue.Add(request.Xid);
         var verdict = Validate(request.Operation);
         var reply = verdict == ZabError.Ok ? CheckSize(request.Operation) ?? Dispatch(requestId, request.Operation) : new ErrorReply(verdict);
+        // A failed SASL login has its own line, and clients ask for a history to find out whether there is one.
+        if (reply is ErrorReply && request.Operation is not (SaslLogin or ReadHistory)) NoteRefusal(reply);
         // The client may lose this refusal, and could then not tell it from an evicted result.
         if (isTracked && reply is ErrorReply { Error: not ZabError.SessionClosedRequireAuth and var error })
             AddWrite(requestId, new RefusedWrite(error));
@@ -138,6 +141,8 @@ internal sealed partial class SessionActor
         }
     }
 
+    private void NoteRefusal(Reply reply) => _settings.Refusals.Note(reply, _opening, static () => Context.GetLogger());
+
     private Reply AfterLogin(Reply reply)
     {
         _record?.Logins = _identity.Logins;
@@ -184,6 +189,7 @@ internal sealed partial class SessionActor
             if (_sink.HoldsBack) _slowWrites?.Forget(result.RequestId);
             else _slowWrites?.Answered(result.RequestId, result.Zxid, _sessionId);
             var reply = (Reply)result.Content;
+            if (reply is ErrorReply or MultiReply) NoteRefusal(reply);
             // The replica knows a subtree delete only as a multi of deletes.
             if (_treeDeletes?.Remove(result.RequestId) == true && reply is MultiReply) reply = DoneReply.Instance;
             if (reply is ErrorReply { Error: ZabError.SessionMoved })

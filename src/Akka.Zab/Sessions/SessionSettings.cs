@@ -109,6 +109,8 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Limits the lines about refused SASL logins across sessions, because clients retry.</summary>
     public LimitedLog SaslRefusals { get; } = new(NoLogger.Instance, TimeProvider.System);
 
+    public RefusalLog Refusals { get; } = new();
+
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }
 

@@ -100,6 +100,9 @@ internal sealed class Proposer(
     /// <summary>The estimated heap memory of the speculative tree, in bytes.</summary>
     public long Footprint => tree.Footprint;
 
+    /// <inheritdoc cref="TreeEdit.QuotaRootOf"/>
+    public string? QuotaRootOf(string path) => tree.QuotaRootOf(path);
+
     /// <summary>Bytes of the batch so far, with its authors.</summary>
     public int BatchBytes => encoder.Count == 0 ? 0 : encoder.Length + (Authors?.Length ?? 0);
 

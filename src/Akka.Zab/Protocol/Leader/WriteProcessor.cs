@@ -18,6 +18,7 @@ internal sealed class WriteProcessor(
     private static readonly TimeSpan LongestFlush = TimeSpan.FromMilliseconds(500);
 
     private readonly LeaderClock clock = new(() => host.Now, () => host.WallClock);
+    private readonly QuotaRefusals quotas = new(host);
 
     /// <summary>The owner of the speculative tree; null until the leader serves.</summary>
     public Proposer? Proposer { get; private set; }
@@ -128,6 +129,7 @@ internal sealed class WriteProcessor(
                 case WriteOutcome.Answered:
                     if (answer is ErrorReply { Error: ZabError.SystemError } or MultiReply { Error: ZabError.SystemError })
                         ReportFullTree(proposer);
+                    quotas.Note(proposer, write, answer);
                     if (proposer.TryLogRefusal(write, time, answer!))
                         early.AddOrigin(write.Origin);
                     else

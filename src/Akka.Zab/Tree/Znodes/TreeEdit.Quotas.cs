@@ -25,6 +25,19 @@ internal sealed partial class TreeEdit
         return false;
     }
 
+    /// <summary>Returns the nearest znode at or above a path that has a hard limit; null if there is none.</summary>
+    internal string? QuotaRootOf(ReadOnlySpan<char> path)
+    {
+        for (; path.Length > 1; path = PathRules.ParentOf(path))
+        {
+            ref readonly var quota = ref state.Quotas.Find(new PathProbe(path));
+            if (!Unsafe.IsNullRef(in quota) && quota.Limits.Forbids(quota.Usage, new QuotaUsage(1L << 50, 1L << 50)))
+                return path.ToString();
+        }
+
+        return null;
+    }
+
     /// <summary>Whether a hard limit forbids that a znode has so many bytes of data.</summary>
     internal bool IsForbiddenToSet(string path, int bytes) => state.Quotas.Count > 0
         && IsForbidden(path, new QuotaUsage(0, bytes - (TryGet(path, out var znode) ? znode.DataInPlace.Length : 0)));

@@ -1,0 +1,34 @@
+using Akka.Event;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Sessions;
+
+/// <summary>Logs the refusals that a client's retry cannot avoid, for all sessions of a server. Thread-safe.</summary>
+internal sealed class RefusalLog
+{
+    private readonly LimitedLog _limit = new(NoLogger.Instance, TimeProvider.System);
+
+    /// <summary>Logs a reply if it is such a refusal. The leader logs quotas and a full tree.</summary>
+    public void Note(Reply reply, SessionOpening client, Func<ILoggingAdapter> log)
+    {
+        var error = reply switch { ErrorReply one => one.Error, MultiReply multi => multi.Error, _ => ZabError.Ok };
+        if (Explain(error) is not { } why) return;
+        var text = $"A request of session 0x{client.SessionId:x} from {ClientText.Address(client.Remote)} is refused "
+            + $"with {error}: {why}.";
+        if (_limit.Admit(why, text, ClientText.Host(client.Remote)) is { } line) log().Warning("{0}", line);
+    }
+
+    private static string? Explain(ZabError error) => error switch
+    {
+        ZabError.SessionClosedRequireAuth => "it has no login of akka.zab.acl.required-schemes",
+        ZabError.AuthFailed => "its authentication scheme is unknown or off",
+        ZabError.InvalidAcl => "its ACL is malformed, needs a login, or is open despite akka.zab.acl.deny-open",
+        ZabError.MarshallingError => "it is malformed or too large (see max-request in reference.conf)",
+        ZabError.ThrottledOp => "too many requests or bytes are in flight (akka.zab.max-outstanding-requests)",
+        ZabError.Unimplemented => "this ensemble lacks the operation; TTL znodes need akka.zab.extended-types",
+        ZabError.EphemeralOnLocalSession => "akka.zab.sessions.local-upgrade is off",
+        ZabError.ReconfigDisabled => "akka.zab.reconfig is off",
+        _ => null,
+    };
+}
