@@ -104,7 +104,8 @@ internal static class AdminCommands
         {
             percentage = (int?)JsonNode.Parse(body)?["percentage"] ?? -1;
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or OverflowException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException
+            or OverflowException or ArgumentException)
         {
             percentage = -1;
         }

@@ -23,6 +23,11 @@ internal sealed record ZnodeBody(bool HasData, byte[]? Data, IReadOnlyList<Acl>?
         {
             throw new FormatException($"The body is not valid JSON: {e.Message}", e);
         }
+        catch (InvalidOperationException e)
+        {
+            // The parser checks a string's encoding only when the string is read.
+            throw new FormatException("The body is not valid UTF-8. Send other data as \"base64\".", e);
+        }
     }
 
     static ZnodeBody Read(JsonElement json)

@@ -42,7 +42,7 @@ internal sealed partial record Group(string Path, ImmutableArray<GroupMember> Me
                 && found.ValueKind is JsonValueKind.String or JsonValueKind.Number ? found.ToString() : null;
             return value("address") is not { } address ? "" : value("port") is { } port ? $"{address}:{port}" : address;
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             return "";
         }
