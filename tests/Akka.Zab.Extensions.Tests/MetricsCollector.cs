@@ -8,10 +8,10 @@ internal sealed class MetricsCollector : IDisposable
 {
     readonly HttpListener _listener;
 
-    public MetricsCollector()
+    public MetricsCollector(bool isListening = true)
     {
         _listener = new HttpListener { Prefixes = { $"{Address}/" } };
-        _listener.Start();
+        if (isListening) Listen();
     }
 
     public string Address { get; } = $"http://127.0.0.1:{FreePorts.One()}";
@@ -23,6 +23,8 @@ internal sealed class MetricsCollector : IDisposable
         ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf",
         ["OTEL_METRIC_EXPORT_INTERVAL"] = "200",
     };
+
+    public void Listen() => _listener.Start();
 
     /// <summary>Waits for exported metrics that contain all these strings.</summary>
     public async Task ReceiveAsync(TimeSpan timeout, params string[] texts)

@@ -33,8 +33,11 @@ internal static class MetricsExport
         /// <summary>An unresponsive collector must not block the shutdown.</summary>
         const int TimeoutMs = 1000;
 
+        readonly ExportFailures _failures = new();
+
         public void Dispose()
         {
+            _failures.Dispose();
             provider.Shutdown(TimeoutMs);
             provider.Dispose();
         }
