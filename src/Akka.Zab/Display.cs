@@ -13,7 +13,7 @@ internal static class Display
         if (length < TimeSpan.Zero) length = TimeSpan.Zero;
         return length switch
         {
-            { TotalMilliseconds: < 950 and > 0 } => string.Create(_english, $"{length.TotalMilliseconds:0} ms"),
+            { TotalMilliseconds: < 1000 and > 0 } => string.Create(_english, $"{length.TotalMilliseconds:0} ms"),
             { TotalSeconds: < 60 } => string.Create(_english, $"{Math.Floor(length.TotalSeconds):0} s"),
             { TotalMinutes: < 60 } => string.Create(_english, $"{length.Minutes} min {length.Seconds} s"),
             { TotalHours: < 24 } => string.Create(_english, $"{length.Hours} h {length.Minutes} min"),

@@ -31,6 +31,8 @@ public sealed class TimelineTests
 
     [Theory]
     [InlineData(190, "190 ms")]
+    [InlineData(950, "950 ms")]
+    [InlineData(999, "999 ms")]
     [InlineData(41_000, "41 s")]
     [InlineData(142_000, "2 min 22 s")]
     [InlineData(19_020_000, "5 h 17 min")]
