@@ -13,6 +13,17 @@
         if (copied) navigator.clipboard?.writeText(copied.dataset.copy);
     });
 
+    // The page counts as live only while new polls arrive, so every cause of a frozen page shows the same notice.
+    const maxAgeMs = 5000;
+    let polled, polledAt = Date.now();
+    const checkAge = () => {
+        const latest = document.querySelector('[data-polled]')?.dataset.polled;
+        if (latest !== polled || document.querySelector('[data-paused]')) [polled, polledAt] = [latest, Date.now()];
+        root.toggleAttribute('data-fresh', Date.now() - polledAt < maxAgeMs);
+    };
+    checkAge();
+    setInterval(checkAge, 500);
+
     // BrowserData.cs calls these.
     window.zab = {
         paddedText: area => new TextEncoder().encode(area.value + ' '),
