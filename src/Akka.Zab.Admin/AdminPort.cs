@@ -40,7 +40,8 @@ internal sealed class AdminPort : IAsyncDisposable
         (_context, _tls, _createPages) = (context, tls, createPages);
         var capacity = new PortCapacity();
         _web = Build(addresses, exposure, capacity);
-        _routes = RequestPipeline.Use(_web, context.Member.Settings.Admin!, capacity, () => _context.Log);
+        _routes = RequestPipeline.Use(
+            _web, context.Member.Settings.Admin!, capacity, () => _context.Log, () => _context.Security);
         MapMember();
     }
 

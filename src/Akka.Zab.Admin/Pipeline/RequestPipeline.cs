@@ -32,21 +32,24 @@ internal static class RequestPipeline
         });
         services.AddSingleton<IAuthorizationMiddlewareResultHandler>(new DenialWriter(security))
             .AddAuthorization(options => Policies.Configure(options, exposure));
-        services.AddRateLimiter(options => ConfigureRateLimit(options, settings.Admin!.MaxRequestsPerSecond));
+        services.AddRateLimiter(options => ConfigureRateLimit(options, settings.Admin!.MaxRequestsPerSecond, security));
     }
 
     /// <summary>Adds the middleware, and returns the table in which all routes must be mapped.</summary>
     public static RouteTable Use(
-        WebApplication app, AdminSettings settings, PortCapacity capacity, Func<ILoggingAdapter> log)
+        WebApplication app, AdminSettings settings, PortCapacity capacity, Func<ILoggingAdapter> log,
+        Func<SecurityLog> security)
     {
-        var sites = new SiteGuard([.. settings.Names, settings.Host, Dns.GetHostName()]);
+        var sites = new SiteGuard(settings.Names, settings.Host, Dns.GetHostName());
         app.Use((http, next) => HandleErrorsAsync(http, next, log()));
         app.Use(AddCommonHeaders);
         app.Use(TrimTrailingSlashes);
         app.UseRouting();
         app.UseRateLimiter();
-        app.Use((http, next) => LimitSize(http, next, settings.MaxRequestBytes));
-        app.Use(sites.InvokeAsync);
+        app.Use((http, next) => LimitSize(http, next, settings.MaxRequestBytes, security()));
+        app.Use((http, next) => sites.Refuses(http) is { } reason
+            ? security().RejectAsync(http, StatusCodes.Status403Forbidden, reason)
+            : next(http));
         app.UseAuthentication();
         app.UseAuthorization();
         app.Use(Preconditions.InvokeAsync);
@@ -56,7 +59,7 @@ internal static class RequestPipeline
         return routes;
     }
 
-    static void ConfigureRateLimit(RateLimiterOptions options, int perSecond)
+    static void ConfigureRateLimit(RateLimiterOptions options, int perSecond, Func<SecurityLog> security)
     {
         var window = new FixedWindowRateLimiterOptions { PermitLimit = perSecond, Window = TimeSpan.FromSeconds(1), AutoReplenishment = false };
         // A probe that checks passwords cannot be unlimited, so it has a limit of its own.
@@ -65,8 +68,8 @@ internal static class RequestPipeline
         options.OnRejected = (rejected, _) =>
         {
             rejected.HttpContext.Response.Headers.RetryAfter = "1";
-            return new ValueTask(rejected.HttpContext.WriteTextAsync(
-                StatusCodes.Status429TooManyRequests,
+            return new ValueTask(security().RejectAsync(
+                rejected.HttpContext, StatusCodes.Status429TooManyRequests,
                 $"Too many requests: one address may make {perSecond} a second (akka.zab.admin.max-requests-per-second)."));
         };
     }
@@ -103,9 +106,10 @@ internal static class RequestPipeline
     }
 
     /// <summary>Refuses a request by its Content-Length. Kestrel enforces the same limit, but only while the body is read.</summary>
-    static Task LimitSize(HttpContext http, RequestDelegate next, int maxBytes) =>
+    static Task LimitSize(HttpContext http, RequestDelegate next, int maxBytes, SecurityLog security) =>
         http.Request.ContentLength > maxBytes && http.GetEndpoint()?.Metadata.GetMetadata<IgnoresBody>() is null
-            ? http.WriteTextAsync(
-                StatusCodes.Status413PayloadTooLarge, $"The request is too large: the limit is {maxBytes} bytes (akka.zab.admin.max-request).")
+            ? security.RejectAsync(
+                http, StatusCodes.Status413PayloadTooLarge,
+                $"The request is too large: the limit is {maxBytes} bytes (akka.zab.admin.max-request).")
             : next(http);
 }

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Sessions;
+using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Security;
 
@@ -15,6 +16,7 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
     const int MaxLength = 300;
 
     readonly LimitedLog _failures = AuditLog.FailureLimiter(log);
+    readonly LimitedLog _rejections = new(log, TimeProvider.System);
 
     /// <summary>Names only a configured user, because an unknown name may be a password in the wrong field.</summary>
     public void FailedLogin(Caller caller)
@@ -22,16 +24,24 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
         var user = caller.Password == PasswordCheck.Wrong ? caller.User : "";
         audit?.LogFailedLogin(user, caller.Remote);
         var reason = user == "" ? "unknown user" : $"wrong password for {Clean(user)}";
-        _failures.Warn("login", $"Failed login from {caller.Remote}: {reason}.");
+        _failures.Warn("login", $"Failed login from {caller.Remote}: {reason}.", ClientText.Host(caller.Remote));
     }
 
     /// <summary>Logs a request that the caller's role or permissions do not allow.</summary>
     public void Refused(Caller caller, string action)
     {
         var text = $"Refused for {NameOf(caller)} from {caller.Remote}: {Clean(action)}.";
-        if (_failures.Admit("refusal", text) is not { } line) return;
+        if (_failures.Admit("refusal", text, ClientText.Host(caller.Remote)) is not { } line) return;
         audit?.LogAction(caller.Logins, caller.Remote, Clean(action), "failure");
         log.Warning("{0}", line);
+    }
+
+    /// <summary>Logs and answers a request that is refused before its caller is known.</summary>
+    public Task RejectAsync(HttpContext http, int status, string reason)
+    {
+        var host = $"{http.Connection.RemoteIpAddress}";
+        _rejections.Warn($"{status}", $"An HTTP request from {host} gets {status}: {Clean(reason)}", host);
+        return http.WriteTextAsync(status, reason);
     }
 
     /// <summary>Logs an operator action that was allowed.</summary>

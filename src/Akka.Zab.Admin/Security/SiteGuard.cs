@@ -13,28 +13,38 @@ internal readonly record struct RequestSite(string Scheme, string Host, string O
 {
     /// <summary>True if the user followed a link to a <see cref="LinkTarget"/>. The linking site cannot read the response.</summary>
     public bool IsVisit { get; init; }
+
+    /// <summary>The X-Forwarded-Host header: the name and port by which a browser reached a proxy.</summary>
+    public string ForwardedHost { get; init; } = "";
+
+    /// <summary>The X-Forwarded-Proto header; empty if there is none.</summary>
+    public string ForwardedScheme { get; init; } = "";
 }
 
 /// <summary>Marks an endpoint that a link on another site may open as a top-level page. A GET of it must change nothing.</summary>
 internal sealed class LinkTarget;
 
 /// <summary>Refuses requests that another web site makes through a user's browser: cross-site requests and DNS rebinding.</summary>
-/// <param name="names">This server's host names.</param>
-internal sealed class SiteGuard(IEnumerable<string> names)
+/// <param name="listed">The names in <c>admin.names</c>. Only these may be a proxy's.</param>
+/// <param name="own">This server's other host names.</param>
+internal sealed class SiteGuard(IEnumerable<string> listed, params string[] own)
 {
-    readonly HashSet<string> _names = new([.. names, "localhost"], StringComparer.OrdinalIgnoreCase);
+    readonly HashSet<string> _listed = new(listed, StringComparer.OrdinalIgnoreCase);
+    readonly HashSet<string> _names = new([.. listed, .. own, "localhost"], StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The middleware. Anonymous endpoints are exempt, so that health probes may use any host name.</summary>
-    public Task InvokeAsync(HttpContext http, RequestDelegate next)
+    /// <summary>Checks a request. Anonymous endpoints are exempt, so that health probes may use any name.</summary>
+    public string? Refuses(HttpContext http)
     {
         var (request, metadata) = (http.Request, http.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty);
-        if (metadata.GetMetadata<IAllowAnonymous>() is not null) return next(http);
+        if (metadata.GetMetadata<IAllowAnonymous>() is not null) return null;
         var site = new RequestSite(request.Scheme, request.Host.Value ?? "", request.Headers.Origin.ToString(), request.Headers["Sec-Fetch-Site"].ToString())
         {
             IsVisit = HttpMethods.IsGet(request.Method) && request.Headers["Sec-Fetch-Mode"] == "navigate"
                 && request.Headers["Sec-Fetch-Dest"] == "document" && metadata.GetMetadata<LinkTarget>() is not null,
+            ForwardedHost = request.Headers["X-Forwarded-Host"].ToString(),
+            ForwardedScheme = request.Headers["X-Forwarded-Proto"].ToString(),
         };
-        return Refuses(site) is { } reason ? http.WriteTextAsync(StatusCodes.Status403Forbidden, reason) : next(http);
+        return Refuses(site);
     }
 
     /// <summary>Returns the reason for refusing a request; null to allow it.</summary>
@@ -46,9 +56,28 @@ internal sealed class SiteGuard(IEnumerable<string> names)
             return $"\"{host}\" is not a known name of this server. If it is one of its names, add it to akka.zab.admin.names.";
         if (site.FetchSite is not ("" or "same-origin" or "none") && !site.IsVisit)
             return "This request comes from a page of another site, and is refused.";
-        if (site.Origin.Length > 0 && !site.Origin.Equals($"{site.Scheme}://{site.Host}", StringComparison.OrdinalIgnoreCase))
-            return "This request comes from a page of another site, and is refused.";
-        return null;
+        if (site.Origin.Length == 0 || IsOrigin(site.Origin, site.Scheme, site.Host) || IsFromProxy(site)) return null;
+        return "This request comes from a page of another site, and is refused. "
+            + "A proxy must send X-Forwarded-Host, with a name that akka.zab.admin.names lists.";
+    }
+
+    // Another site's page cannot set these headers: a WebSocket has no way to, and the CORS preflight is refused.
+    bool IsFromProxy(in RequestSite site)
+    {
+        if (!_listed.Contains(NameOf(site.ForwardedHost))) return false;
+        // A proxy may add TLS without saying so, but a page without TLS must not pass for one with it.
+        return site.ForwardedScheme.Length > 0
+            ? IsOrigin(site.Origin, site.ForwardedScheme, site.ForwardedHost)
+            : IsOrigin(site.Origin, "https", site.ForwardedHost)
+                || IsOrigin(site.Origin, site.Scheme, site.ForwardedHost);
+    }
+
+    static bool IsOrigin(string origin, string scheme, string host)
+    {
+        // Browsers omit the default port, which a proxy may include.
+        var expected = $"{scheme}://{host}";
+        return expected.Equals(origin, StringComparison.OrdinalIgnoreCase)
+            || expected.Equals($"{origin}:{(scheme == "https" ? 443 : 80)}", StringComparison.OrdinalIgnoreCase);
     }
 
     static string NameOf(string host)
