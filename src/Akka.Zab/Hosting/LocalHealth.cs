@@ -10,20 +10,18 @@ namespace Akka.Zab.Hosting;
 internal sealed class LocalHealth(
     ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses)
 {
-    /// <summary>Shorter pauses are common on busy machines, and are not reported.</summary>
-    private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan SlownessLifetime = TimeSpan.FromSeconds(10);
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly DateTimeOffset _started = Time.GetUtcNow();
+    private volatile IReadOnlyList<PeerEvent> _events = [];
     private volatile Slowness? _slowness;
     private volatile string? _damagedFiles;
     private volatile bool _isDiskFull;
     private volatile ServerWarning[] _limits = [];
     private Task _reading = Task.CompletedTask;
 
-    public PauseMonitor.Pause? LastPause => Array.FindLast(pauses.Latest(), static pause => pause.Length >= LongPause);
+    public PauseMonitor.Pause? LastPause => NotablePause.Last(pauses.Latest(), _events, Time);
 
     /// <summary>Records how long the journal's writes take while they are slow; zero when that is over.</summary>
     public void OnSlowness(TimeSpan took) => _slowness = took > TimeSpan.Zero ? new(took, Time.GetTimestamp()) : null;
@@ -46,6 +44,7 @@ internal sealed class LocalHealth(
 
     public ServerState Describe(PeerStatus peer)
     {
+        _events = peer.Events;
         var ((storage, delay), pause) = (Storage(peer), LastPause);
         var learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]);
         return new ServerState(peer.ServerId, peer.Ensemble)
