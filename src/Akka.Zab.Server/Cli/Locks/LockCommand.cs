@@ -46,10 +46,11 @@ internal sealed class LockCommand
         var command = new Command(
             "lock",
             "Takes a lock, runs a program, and holds the lock until the program and all its child processes have ended. "
+            + "Example: zab lock /deploy -- ./deploy.sh\n\n"
             + "If the lock is lost, they are stopped before the session can expire. Signals are passed on. "
             + "While it waits, it names the holder on standard error, if that is a terminal. "
             + "The exit code is the program's; 128+N after signal N, 126 or 127 if it cannot be run, 1 if the lock was not acquired or was lost. "
-            + $"The program gets its fencing token in the environment variable {TokenVariable}. Example: zab lock /deploy -- ./deploy.sh")
+            + $"The program gets its fencing token in the environment variable {TokenVariable}.")
         {
             self._path, self._program, self._wait, self._killAfter, self._sessionTimeout,
         };
