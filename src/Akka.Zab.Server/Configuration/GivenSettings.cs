@@ -48,8 +48,9 @@ internal sealed partial record GivenSettings(
     /// <summary>Converts the settings to an Akka.NET configuration.</summary>
     public Config ToConfig() => Settings.ToConfig();
 
-    /// <summary>Prefixes a message with the location of the first setting that it names.</summary>
-    public string WithLocation(string sentence) => LocationOf(sentence) is { } location ? $"{location}: {sentence}" : sentence;
+    /// <summary>Redacts a message, and prefixes it with the location of the first setting that it names.</summary>
+    public string WithLocation(string sentence) =>
+        (LocationOf(sentence) is { } location ? $"{location}: " : "") + Secrets.Redact(sentence, Settings);
 
     /// <summary>Returns the explicitly set settings and sections that a message names.</summary>
     public IEnumerable<string> NamesIn(string sentence) => Names(sentence).Select(found => found.Name);

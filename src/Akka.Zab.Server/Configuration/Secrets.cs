@@ -16,7 +16,7 @@ internal static partial class Secrets
     /// <summary>Returns a setting's value with secrets redacted.</summary>
     public static string Shown(string name, Setting value) => value switch
     {
-        _ when name == "auth" || (IsNamedIn(name) && name != "require-secret") => Hidden,
+        _ when name == "auth" || IsPasswordKey(name) || (IsNamedIn(name) && name != "require-secret") => Hidden,
         // HTTP users are USER:HASH. SASL users are sections, whose keys are redacted one by one.
         TextSetting when name == "users" => Hidden,
         // A connection string can also be under a misspelt key, or under the user's own for a substitution.
@@ -35,7 +35,7 @@ internal static partial class Secrets
         var parts = Parse<DbConnectionStringBuilder>(connectionString) ?? [];
         foreach (var key in parts.Keys.Cast<string>())
         {
-            var isSecret = key is "pwd" or "psw" || IsNamedIn(key);
+            var isSecret = IsPasswordKey(key) || IsNamedIn(key);
             if (isSecret && isValid) continue;
             var isKnown = new NpgsqlConnectionStringBuilder().ContainsKey(key)
                 || new SqliteConnectionStringBuilder().ContainsKey(key);
@@ -46,6 +46,15 @@ internal static partial class Secrets
         return shown.Count > 0 || connectionString.Length == 0 ? shown.ConnectionString : Hidden;
     }
 
+    /// <summary>Redacts the connection strings that a message quotes, as when one is given for another key.</summary>
+    public static string Redact(string message, Setting given) => given switch
+    {
+        TextSetting text when HasPassword(text.Text) => message.Replace(text.Text, Shown(text.Text)),
+        ListSetting list => list.Elements.Aggregate(message, Redact),
+        SectionSetting section => section.Items.Values.Aggregate(QuotedSection().Replace(message, "."), Redact),
+        _ => message,
+    };
+
     /// <summary>True if a value in a connection string is a plain name, number, address or path.</summary>
     public static bool IsHarmless(string value) => PlainValue().IsMatch(value) && !Password().IsMatch(value);
 
@@ -55,6 +64,8 @@ internal static partial class Secrets
     /// <summary>True if the text contains the name of a secret.</summary>
     public static bool IsNamedIn(string text) =>
         _names.Any(secret => text.Contains(secret, StringComparison.OrdinalIgnoreCase));
+
+    static bool IsPasswordKey(string key) => key.ToUpperInvariant() is "PWD" or "PSW";
 
     static T? Parse<T>(string connectionString) where T : DbConnectionStringBuilder, new()
     {
@@ -67,6 +78,9 @@ internal static partial class Secrets
             return null;
         }
     }
+
+    [GeneratedRegex("(?<=connection-string must be a string), not .*", RegexOptions.Singleline)]
+    private static partial Regex QuotedSection();
 
     [GeneratedRegex(@"^[\w .,:/\\()\[\]~+-]*$")]
     private static partial Regex PlainValue();

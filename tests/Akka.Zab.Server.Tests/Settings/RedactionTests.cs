@@ -37,6 +37,8 @@ public class RedactionTests
     [InlineData("connection-string = postgres://zab:geheim@db")]
     [InlineData("connection-string = \"Host=db;Pwd=a\",geheim b")]
     [InlineData("connectionString = \"Host=db;Password=geheim\"")]
+    [InlineData("connection-string { Host = db, Pwd = geheim }")]
+    [InlineData("provider-name = \"Host=db;Password=geheim\", connection-string = \"a=b\"")]
     [InlineData("url = \"postgres://zab:geheim@db\"")]
     [InlineData("provider-name = PostgreSQL, connection-string = \"Host=/none password=geheim\"")]
     public async Task A_mistaken_connection_string_reveals_no_password(string line)
