@@ -74,6 +74,37 @@ public sealed partial class ConsoleTests
         Assert.Empty(complaints);
     }
 
+    [ToolFact]
+    public async Task A_new_server_gets_a_client_address_where_the_others_publish_theirs()
+    {
+        var (chromium, port) = (FindBrowser(), FreePorts.InARow(4));
+        await using var server = await AdminServer.StartAsync(
+            $$"""
+            akka.actor.provider = remote
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+            akka.zab {
+              server-id = 200, reconfig = on, acl.skip = on
+              members = [{ id = 200, address = "akka.tcp://zab@127.0.0.1:{{port}}", client = "127.0.0.1:{{port + 1}}" }]
+            }
+            """,
+            hasPages: true);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await playwright.Chromium.LaunchAsync(
+            new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
+        var page = await browser.NewPageAsync();
+        await page.GotoAsync(server.Address.ToString());
+        await page.Locator("[data-live]").WaitForAsync();
+
+        await page.GetByText("Add a server").ClickAsync();
+        await page.GetByLabel("Address of its actor system").FillAsync($"127.0.0.1:{port + 2}");
+        await page.GetByLabel("Client address").FillAsync($"127.0.0.1:{port + 3}");
+        await page.GetByLabel("Voting member").UncheckAsync();
+        await page.GetByText("Add the server").ClickAsync();
+
+        await page.GetByText("Server 201 was added").WaitForAsync();
+        Assert.Contains($"observer;127.0.0.1:{port + 3}", (await server.AskAsync("/znodes/zookeeper/config")).Text);
+    }
+
     /// <exception cref="MissingException">Chromium is not installed.</exception>
     internal static string FindBrowser() =>
         Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(static folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists)
