@@ -43,7 +43,11 @@ internal static partial class RecipeTable
         yield return Row(
             "leader's work", Election,
             static (it, call) => WorkOnceAsync(call, (work, token) => it.RunWhileLeadingAsync((_, _) => work(), token)))
-            with { BlockAsync = election.BlockAsync, RunsUserCode = true };
+            with
+        {
+            BlockAsync = election.BlockAsync,
+            RunsUserCode = true,
+        };
         yield return Row(
             "partitions", static from => new ZabPartitions(from, Path, "worker", 1) { GracePeriod = TimeSpan.Zero },
             static (it, call) => WorkOnceAsync(call, (work, token) => it.RunAsync((_, _, _) => work(), token))) with
