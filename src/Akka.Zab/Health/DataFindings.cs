@@ -10,16 +10,19 @@ internal static class DataFindings
 
     public static IEnumerable<Finding> Of(Survey survey)
     {
-        if (OfSize(survey[survey.Leader]?.TreePercent ?? 0, [survey.Leader]) is { } full) yield return full;
+        var leader = survey[survey.Leader];
+        if (OfSize(leader?.TreePercent ?? 0, [survey.Leader], leader?.TreeRefuses == true) is { } full)
+            yield return full;
         if (OfDigests(survey) is { } mismatch) yield return mismatch;
     }
 
     /// <summary>Reports a tree that takes this percentage of the leader's limit; null if it has room.</summary>
-    public static Finding? OfSize(int percent, int[] leader) => percent < NearlyFullPercent ? null : new(
-        FindingKind.TreeFull, leader,
-        $"The tree is {(percent < 99 ? "nearly " : "")}full: it takes {percent}% of its memory limit",
-        "Writes that do not fit are refused. Delete znodes, or give every server more memory "
-        + "(akka.zab.memory.max-tree).");
+    public static Finding? OfSize(int percent, int[] leader, bool refuses = false) =>
+        percent < NearlyFullPercent && !refuses ? null : new(
+            FindingKind.TreeFull, leader,
+            $"The tree is {(percent < 99 ? "nearly " : "")}full: it takes {percent}% of its memory limit",
+            "Writes that do not fit are refused. Delete znodes, or give the servers more memory. The lowest "
+            + "akka.zab.memory.max-tree of all members applies, and the leader's log says whose that is.");
 
     private static Finding? OfDigests(Survey survey)
     {

@@ -70,6 +70,9 @@ internal sealed record ServerState(int Id, Ensemble Ensemble)
     /// <summary>On the leader: how much of its memory limit the tree takes, in percent.</summary>
     public int TreePercent { get; init; }
 
+    /// <summary>On the leader: true if a write did not fit into the tree, and would not fit now.</summary>
+    public bool TreeRefuses { get; init; }
+
     public ImmutableDictionary<int, Contact> Contacts { get; init; } = ImmutableDictionary<int, Contact>.Empty;
 
     public StorageFault Storage { get; init; }

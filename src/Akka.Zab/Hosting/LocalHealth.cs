@@ -67,6 +67,7 @@ internal sealed class LocalHealth(
                 ? peer.Diverged.And(learners.Except(peer.Copying).Or(new ServerSet(peer.Leader)))
                 : default,
             TreePercent = (int)(100.0 * peer.TreeBytes / peer.MaxTreeBytes),
+            TreeRefuses = peer.TreeRefuses,
             Storage = storage,
             StorageDelay = delay,
             HasDatabase = settings.Journal.IsPostgres,

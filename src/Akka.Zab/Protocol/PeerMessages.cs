@@ -113,6 +113,9 @@ internal sealed record PeerStatus(
     /// <summary>On the leader: the footprint that <see cref="MaxTreeBytes"/> limits.</summary>
     public long TreeBytes { get; init; }
 
+    /// <summary>On the leader: true if a write did not fit into the tree, and would not fit now.</summary>
+    public bool TreeRefuses { get; init; }
+
     /// <summary>
     /// The limit of the tree's footprint in bytes, <see cref="long.MaxValue"/> for none. On the leader it is the lowest of all servers.
     /// </summary>

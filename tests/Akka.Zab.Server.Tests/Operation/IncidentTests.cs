@@ -48,6 +48,13 @@ public sealed class IncidentTests : IAsyncLifetime
         await ExpectAsync(true, "");
         await client.CreateAsync("/b", new byte[100_000]);
 
+        // A large value is refused long before the tree is nearly full.
+        await client.CreateAsync("/a", new byte[500_000]);
+        await Assert.ThrowsAsync<ZabException>(() => client.CreateAsync("/c", new byte[600_000]));
+        await ExpectAsync(true, $"TreeFull {await _servers.LeaderAsync()}");
+        await client.DeleteAsync("/a");
+        await ExpectAsync(true, "");
+
         await Poll.UntilAsync(() => CanStopAsync(3), TimeSpan.FromMinutes(2));
         ZabProcess.Signal(third.Id, "KILL");
         await ExpectAsync(true, "NotRunning 3");

@@ -43,8 +43,10 @@ internal sealed class ValueArgument(bool isRequired)
         }
         if (OptionLikeValue.NameIn(text) is ['-', ..] name)
         {
+            // After a single dash, the name may include a password, as in "-pSecret".
+            var what = name is ['-', '-', ..] ? name : "the last argument";
             Console.Error.WriteLine(
-                $"warning: {name} is not an option, so it is taken as the value. Put \"--\" before it to confirm.");
+                $"warning: {what} is not an option, so it is taken as the value. Put \"--\" before it to confirm.");
         }
         return text;
     }

@@ -204,6 +204,7 @@ internal sealed class Leading : PeerRole
                     .Select(static one => one.Server),
             ]),
             TreeBytes = writes.Proposer?.Footprint ?? 0,
+            TreeRefuses = treeLimit.Refuses(writes.Proposer?.Footprint ?? 0),
             MaxTreeBytes = treeLimit.Lowest.Bytes,
             Lags = LeaderMetrics.Lags(Host.Now, History.LastZxid, learners.All),
             PendingSyncs = answers.PendingSyncs,

@@ -9,6 +9,7 @@ namespace Akka.Zab.Protocol;
 internal sealed class TreeLimit(int self, long own)
 {
     private readonly Dictionary<int, long> reported = [];
+    private (long TreeBytes, long Limit)? refused;
 
     /// <summary>The lowest limit in bytes, and the server that has it.</summary>
     public (long Bytes, int Server) Lowest { get; private set; } = (own, self);
@@ -32,6 +33,13 @@ internal sealed class TreeLimit(int self, long own)
                 Lowest = (bytes, server);
         }
     }
+
+    /// <summary>Records that a write did not fit into a tree of this size.</summary>
+    public void OnRefusal(long treeBytes) => refused = (treeBytes, Lowest.Bytes);
+
+    /// <summary>True after a refusal, until the tree has shrunk by a twentieth or the limit has risen.</summary>
+    public bool Refuses(long treeBytes) =>
+        refused is var (then, limit) && treeBytes >= then - (then / 20) && Lowest.Bytes <= limit;
 
     /// <summary>The warning for a refused write.</summary>
     public string Warning(long treeBytes) =>

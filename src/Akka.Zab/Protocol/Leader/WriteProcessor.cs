@@ -165,6 +165,7 @@ internal sealed class WriteProcessor(
     private void ReportFullTree(Proposer proposer)
     {
         Host.Metrics.WritesOverTreeLimit.Add(1);
+        treeLimit.OnRefusal(proposer.Footprint);
         Host.Conditions.Warn(nameof(TreeLimit), $"Server {Self}: {treeLimit.Warning(proposer.Footprint)}");
     }
 }
