@@ -26,6 +26,7 @@ public class DoubleBarrierTests : ClientTestKit
 
         // The other one has withdrawn.
         Look(isOpen: false, _mine);
+        WatchOwnNode();
         Assert.False(entering.IsCompleted);
         Open();
         Look(isOpen: true);
@@ -40,6 +41,7 @@ public class DoubleBarrierTests : ClientTestKit
         var entering = barrier.EnterAsync(impatience.Token);
         Join();
         Look(isOpen: false, _mine);
+        WatchOwnNode();
         await impatience.CancelAsync();
         ExpectWithdrawal(new ErrorReply(ZabError.BadVersion));
         // Its own server may not show it yet.
@@ -77,6 +79,7 @@ public class DoubleBarrierTests : ClientTestKit
         var entering = new ZabDoubleBarrier(zab, "/d", 2).EnterAsync(impatience.Token);
         Join();
         Look(isOpen: false, _mine);
+        WatchOwnNode();
         await impatience.CancelAsync();
         Receive(1);
         zab.Abandon();
@@ -91,6 +94,7 @@ public class DoubleBarrierTests : ClientTestKit
         Join();
         // The znode of the process before it goes when that one's session does.
         Look(isOpen: false, _mine.Replace("-0000000000", "0-0000000001", StringComparison.Ordinal), _mine);
+        WatchOwnNode();
         Assert.False(entering.IsCompleted);
         var other = new ZabDoubleBarrier(zab, "/d", 2, "node%2D1").EnterAsync();
         var first = _mine;
@@ -136,6 +140,13 @@ public class DoubleBarrierTests : ClientTestKit
         var reading = Receive(1);
         Assert.IsType<GetChildren>(reading[0].Operation);
         Answer(reading, new ChildrenReply([.. inside], default));
+    }
+
+    private void WatchOwnNode()
+    {
+        var watching = Receive(1);
+        Assert.Equal(new GetData(Inside + _mine, Watch: true), watching[0].Operation);
+        Answer(watching, new DataReply([], default));
     }
 
     private void Open() => ToClient(new ClientOutputs([
