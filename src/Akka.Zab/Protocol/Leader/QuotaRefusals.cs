@@ -1,12 +1,13 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
-using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Protocol;
 
 /// <summary>Logs the writes that a hard quota refuses, with a limit for each quota.</summary>
 internal sealed class QuotaRefusals(PeerHost host)
 {
+    private const int MaxPathLength = 256;
+
     private readonly LimitedLog _log = new(host.Log, host.Context.Time ?? TimeProvider.System);
 
     /// <summary>Logs the answer to a write if it is such a refusal.</summary>
@@ -19,11 +20,11 @@ internal sealed class QuotaRefusals(PeerHost host)
             _ => IsRefusal(answer) ? write.Operation : null,
         };
         if (refused is not IPathWrite { Path: var path }) return;
-        var quota = ClientText.Cut(proposer.QuotaRootOf(path) ?? path);
+        var quota = Display.Shorten(proposer.QuotaRootOf(path) ?? path, MaxPathLength);
         _log.Warn(
             quota,
-            $"The hard quota of {quota} refuses a write of session 0x{write.SessionId:x} to {ClientText.Cut(path)}. "
-            + "Delete znodes there, or raise the limit with zab quota.",
+            $"The hard quota of {quota} refuses a write of session 0x{write.SessionId:x} to "
+            + $"{Display.Shorten(path, MaxPathLength)}. Delete znodes there, or raise the limit with zab quota.",
             culprit: $"{write.SessionId}");
     }
 

@@ -1,7 +1,8 @@
+using Akka.Zab.Health;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 
-namespace Akka.Zab.Health;
+namespace Akka.Zab.Hosting;
 
 /// <summary>Warns of the limits of a replica that concern all of its clients.</summary>
 internal static class ReplicaWarnings
