@@ -99,11 +99,12 @@ public sealed class IncidentTests : IAsyncLifetime
             akka.zab.members = [{ id = 1, address = "{{_servers.Address(1)}}" }]
             akka.zab.journal { provider-name = PostgreSQL, connection-string = "{{connection}}" }
             """);
-        await ExpectAsync(true, "");
+        var only = _servers.ClientAddress(1);
+        await ExpectAsync(true, "", only);
         database.Stop();
-        await ExpectAsync(false, "DatabaseUnreachable 1");
+        await ExpectAsync(false, "DatabaseUnreachable 1", only);
         database.Restart();
-        await ExpectAsync(true, "");
+        await ExpectAsync(true, "", only);
     }
 
     ZabProcess Start(int id, string settings)
@@ -114,9 +115,9 @@ public sealed class IncidentTests : IAsyncLifetime
         return ZabProcess.Start("server", "--config", file, "--data", data);
     }
 
-    async Task<Health.Diagnosis> ExpectAsync(bool canWrite, string findings)
+    async Task<Health.Diagnosis> ExpectAsync(bool canWrite, string findings, string? hosts = null)
     {
-        var survey = new EnsembleSurvey(_servers.Hosts.Split(','), null, WordClient.DefaultTimeout(null));
+        var survey = new EnsembleSurvey((hosts ?? _servers.Hosts).Split(','), null, WordClient.DefaultTimeout(null));
         Health.Diagnosis last = null!;
         await Poll.ForAsync(
             ReadAsync, found => found == (canWrite, findings), TimeSpan.FromMinutes(2), intervalMs: 300);

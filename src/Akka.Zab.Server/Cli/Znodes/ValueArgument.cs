@@ -41,12 +41,11 @@ internal sealed class ValueArgument(bool isRequired)
             throw new RefusedException(
                 $"{error} Nothing was changed. To store this text, put \"--\" before it.", ExitCode.Usage);
         }
-        if (OptionLikeValue.NameIn(text) is ['-', ..] name)
+        // One dash is usual in values, such as Java's "-server", and may precede a password, as in "-pSecret".
+        if (OptionLikeValue.NameIn(text) is ['-', '-', ..] name)
         {
-            // After a single dash, the name may include a password, as in "-pSecret".
-            var what = name is ['-', '-', ..] ? name : "the last argument";
             Console.Error.WriteLine(
-                $"warning: {what} is not an option, so it is taken as the value. Put \"--\" before it to confirm.");
+                $"warning: {name} is not an option, so it is taken as the value. Put \"--\" before it to confirm.");
         }
         return text;
     }
