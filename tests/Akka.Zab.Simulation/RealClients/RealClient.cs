@@ -160,13 +160,16 @@ internal sealed class RealClient
     {
         Pending++;
         var outcomes = Host.Outcomes;
-        outcomes.Called(request);
-        return new InlineCall(request, reply =>
+        var call = new InlineCall(request, reply =>
         {
             Pending--;
             outcomes.Answered(request, reply);
             handle(reply);
         });
+        // The call sends its own copy, by whose identity the outcomes are tracked.
+        request = call.Request;
+        outcomes.Called(request);
+        return call;
     }
 
     private void Report(string? violation)
