@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Tests;
@@ -8,6 +9,19 @@ namespace Akka.Zab.Server.Tests;
 /// <summary>The defaults of a server's actor system.</summary>
 public sealed class ServerConfigTests
 {
+    [Theory]
+    [InlineData("", null, null)]
+    [InlineData("send-buffer-size = 1MiB, receive-buffer-size = 2MiB", 1 << 20, 2 << 20)]
+    public void The_kernel_tunes_the_socket_buffers_unless_they_are_set(string given, int? send, int? receive)
+    {
+        var config = ConfigurationFactory.ParseString($"{TransportSettings.Path} {{ port = 0, {given} }}");
+        var complete = ServerConfig.Complete(config, ZabSettings.Read(config));
+
+        var transport = TransportSettings.Read(complete.GetConfig(TransportSettings.Path));
+
+        Assert.Equal((send, receive), (transport.SendBuffer, transport.ReceiveBuffer));
+    }
+
     [Theory]
     [InlineData("", 100)]
     [InlineData("akka.zab.tick-time = 1s", 50)]
