@@ -17,7 +17,9 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
     TlsTransport(FramedSslStream stream, ConnectionContext connection, TimeSpan timeout)
     {
         (_stream, _connection, _timeout) = (stream, connection, timeout);
-        Input = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true));
+        // With zero-byte reads, an idle connection holds no buffer.
+        Input = PipeReader.Create(
+            stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true, useZeroByteReads: true));
         Output = PipeWriter.Create(stream, new StreamPipeWriterOptions(leaveOpen: true));
     }
 
