@@ -180,6 +180,33 @@ public class BroadcastTests : LeaderTest
         Assert.Equal(6, Given<AppendBatch>().Batch.Count);
     }
 
+    [Theory]
+    [InlineData(4, 4, true)]
+    [InlineData(2, 2, false)]
+    [InlineData(4, 1, false)]
+    [InlineData(1, 20, false)]
+    public void A_journal_with_slow_syncs_is_not_left_idle(int usualMs, int lastMs, bool proposes)
+    {
+        Serve(1);
+        OpenSession();
+        for (var i = 0; i < 30; i++)
+        {
+            SubmitMany(1);
+            Acknowledge(1, Given<AppendBatch>().Batch.LastZxid);
+            Time.Advance(TimeSpan.FromMilliseconds(usualMs));
+            MakeDurable();
+        }
+
+        SubmitMany(10);
+        Given<AppendBatch>();
+        SubmitMany(5);
+        ExpectNothing(Journal);
+        Time.Advance(TimeSpan.FromMilliseconds(lastMs));
+        MakeDurable();
+
+        Assert.Equal(proposes, Journal.HasMessages);
+    }
+
     [Fact]
     public void While_the_journal_writes_many_the_next_wait_for_it_but_not_for_a_commit()
     {

@@ -25,7 +25,8 @@ internal sealed class WriteBatcher(
     public bool HasRoom => !term.IsEnding && !IsPaused && broadcast.HasRoom;
 
     /// <summary>True if a batch may be proposed now, and the pending writes are enough for one.</summary>
-    public bool IsDue => HasRoom && (Pending.Bytes >= Settings.MaxBatchBytes
+    /// <remarks>On a slow disk any number is enough, because an idle disk costs more than a small batch.</remarks>
+    public bool IsDue => HasRoom && (Pending.Bytes >= Settings.MaxBatchBytes || history.Health.IsSlowAndIdle
         || Batching.IsEnough(Pending.Count, broadcast.TxnsInFlight, isJournalBusy: history.Durable < history.Issued));
 
     /// <summary>Adds writes of this server's clients.</summary>
