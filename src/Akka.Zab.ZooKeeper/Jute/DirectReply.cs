@@ -40,7 +40,7 @@ internal static class DirectReply
         else if (operation != OpCode.Exists)
         {
             number = znode.ChildCount;
-            if (ZnodeTree.NamesOfChildren(znode) is ChildNames { IsShort: true } names) bytes = names.Sized;
+            if (ZnodeTree.NamesOfChildren(znode) is ChildNames { IsShort: true } names) bytes = names.Sized[0].Span;
             else if (number > 0) return false;
         }
 

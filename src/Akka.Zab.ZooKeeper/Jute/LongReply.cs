@@ -103,7 +103,7 @@ internal sealed class LongReply
         switch (content)
         {
             case DataReply data:
-                yield return Bytes(data.Data?.Length ?? -1, () => data.Data);
+                yield return Bytes(data.Data?.Length ?? -1, () => [data.Data]);
                 yield return Stat(data.Stat);
                 break;
             case ChildrenReply children:
@@ -123,10 +123,10 @@ internal sealed class LongReply
 
     static Part Stat(Stat stat) => Once(JuteWriter.StatSize, (ref JuteWriter writer) => writer.Stat(stat));
 
-    // The source is called for each chunk, so that a slow reader does not keep a shared list alive.
-    static Part Bytes(int prefix, Func<ReadOnlySpan<byte>> source)
+    // The source is called in each turn, so that a slow reader does not keep a shared list alive.
+    static Part Bytes(int prefix, Func<ReadOnlyMemory<byte>[]> source)
     {
-        var at = -1;
+        var (index, at) = (0, -1);
         return (ref JuteWriter writer, long until) =>
         {
             if (at < 0)
@@ -136,15 +136,18 @@ internal sealed class LongReply
                 writer.EndPiece();
                 at = 0;
             }
-            var data = source();
-            while (at < data.Length)
+            for (var chunks = source(); index < chunks.Length; index++, at = 0)
             {
-                if (writer.Written >= until) return false;
-                var piece = data.Slice(at, Math.Min(DataChunk, data.Length - at));
-                writer.BeginPiece(piece.Length);
-                writer.Bytes(piece);
-                writer.EndPiece();
-                at += piece.Length;
+                var data = chunks[index].Span;
+                while (at < data.Length)
+                {
+                    if (writer.Written >= until) return false;
+                    var piece = data.Slice(at, Math.Min(DataChunk, data.Length - at));
+                    writer.BeginPiece(piece.Length);
+                    writer.Bytes(piece);
+                    writer.EndPiece();
+                    at += piece.Length;
+                }
             }
             return true;
         };

@@ -206,7 +206,7 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Action? onTooLon
         writer.Int(names.Count);
         if (names is ChildNames listed && listed.ShouldShare())
         {
-            writer.Bytes(listed.Sized);
+            foreach (var chunk in listed.Sized) writer.Bytes(chunk.Span);
             return;
         }
         if (names is ChildNames inTree)

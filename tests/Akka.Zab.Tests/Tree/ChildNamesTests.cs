@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -19,6 +20,16 @@ public class ChildNamesTests
 
         Assert.False(shared.IsAlive);
         Assert.Equal((1002, 1001), (NamesOf(Add(tree, 1)).ToArray().Length, NamesOf(tree).ToArray().Length));
+    }
+
+    [Fact]
+    public void A_shared_list_stays_off_the_large_object_heap_of_any_application()
+    {
+        var names = NamesOf(Add(ZnodeTree.Empty, 30_000));
+
+        Assert.Equal(names.SizedLength, names.Sized.Sum(chunk => chunk.Length));
+        Assert.All(names.Sized, chunk =>
+            Assert.True(MemoryMarshal.TryGetArray(chunk, out var segment) && segment.Array!.Length < 84_000));
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -300,10 +300,12 @@ public class ReplyEncoderTests
     [InlineData(200)]
     [InlineData(1000)]
     [InlineData(9000)]
-    public void Children_in_the_trees_own_form_are_written_like_any_others(int count)
+    [InlineData(1000, 65_532)]
+    public void Children_in_the_trees_own_form_are_written_like_any_others(int count, int longest = 0)
     {
         var tree = Akka.Zab.Tree.ZnodeTree.Empty.Edit();
-        var names = Enumerable.Range(0, count).Select(i => $"n\u00e4me-{i:D4}").ToArray();
+        var names = Enumerable.Range(0, count)
+            .Select(i => $"n\u00e4me-{i:D4}".PadRight(i % 333 == 0 ? longest : 0, 'x')).ToArray();
         var zxid = 0L;
         foreach (var name in names)
         {

@@ -14,6 +14,9 @@ internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadO
     private const int MostKept = 256;
     private const int MaxSharedBytes = 4 << 20;
 
+    // Chunks stay off the large object heap, which only a full GC frees.
+    private const int ChunkBytes = 64 << 10;
+
     // An array for a short list, and a weak reference to one for a long list.
     private object? sized, strings;
     private long sizedLength;
@@ -23,10 +26,10 @@ internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadO
     public bool IsShort => Count <= MostKept;
 
     /// <summary>
-    /// The names as ZooKeeper's clients get them: each after its length, in 4 bytes and big-endian. For a long list,
-    /// ask <see cref="ShouldShare"/> first.
+    /// The names as ZooKeeper's clients get them: each after its length, in 4 bytes and big-endian. A short list is
+    /// one chunk. For a long one, ask <see cref="ShouldShare"/> first.
     /// </summary>
-    public ReadOnlySpan<byte> Sized => Find<byte[]>(sized) ?? Keep(ref sized, MakeSized());
+    public ReadOnlyMemory<byte>[] Sized => Find<ReadOnlyMemory<byte>[]>(sized) ?? Keep(ref sized, MakeSized());
 
     /// <summary>The length of <see cref="Sized"/>, without creating it.</summary>
     public long SizedLength
@@ -81,19 +84,28 @@ internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadO
         return names;
     }
 
-    private byte[] MakeSized()
+    private ReadOnlyMemory<byte>[] MakeSized()
     {
-        var names = new byte[SizedLength];
-        var rest = names.AsSpan();
+        var chunks = new List<ReadOnlyMemory<byte>>();
+        var (left, used) = ((int)SizedLength, 0);
+        var chunk = new byte[IsShort ? left : Math.Min(left, ChunkBytes)];
         foreach (ref readonly var child in children)
         {
             var name = child.Head.Name;
-            BinaryPrimitives.WriteInt32BigEndian(rest, name.Length);
-            name.CopyTo(rest[sizeof(int)..]);
-            rest = rest[(sizeof(int) + name.Length)..];
+            var size = sizeof(int) + name.Length;
+            if (used + size > chunk.Length)
+            {
+                chunks.Add(chunk.AsMemory(0, used));
+                left -= used;
+                (chunk, used) = (new byte[Math.Clamp(ChunkBytes, size, left)], 0);
+            }
+
+            BinaryPrimitives.WriteInt32BigEndian(chunk.AsSpan(used), name.Length);
+            name.CopyTo(chunk.AsSpan(used + sizeof(int)));
+            used += size;
         }
 
-        return names;
+        return [.. chunks, chunk];
     }
 
     IEnumerator<string> IEnumerable<string>.GetEnumerator()
