@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
 using Akka.Dispatch;
 
 namespace Akka.Zab.Client.Dispatch;
@@ -54,6 +55,20 @@ internal static class InlineDispatch
         var thread = _thread!;
         if (thread.TryDequeue(out var next)) Run(thread, next, shouldYield);
         thread.Capacity = 0;
+    }
+
+    /// <summary>Sends a message, and runs up to <paramref name="capacity"/> scheduled actors on this thread.</summary>
+    public static void Tell(IActorRef actor, object message, int capacity)
+    {
+        var isOpen = Open(capacity);
+        try
+        {
+            actor.Tell(message, ActorRefs.NoSender);
+        }
+        finally
+        {
+            if (isOpen) Close();
+        }
     }
 
     /// <summary>Schedules an actor on the thread pool.</summary>

@@ -12,11 +12,12 @@ namespace Akka.Zab.Client.Dispatch;
 /// <param name="maxThreads">The limit of threads; by default, one core is left free. They end when idle.</param>
 internal sealed class SlowLane(string name, int? maxThreads = null)
 {
-    /// <summary>The limit of <see cref="CountAsUnfinishedAsync"/>, for each thread.</summary>
-    public const int MaxUnfinished = 64;
+    /// <summary>More connections than this within one period are a crowd, for <see cref="MayBypass"/>.</summary>
+    private const int MaxBypassing = 16;
+
+    private const int PeriodsPerSecond = 10;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan TrickleInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly int _maxThreads = maxThreads ?? Math.Max(1, Environment.ProcessorCount - 1);
     private readonly object _lock = new();
@@ -24,8 +25,9 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private readonly LinkedList<Action> _newestFirst = [];
     private int _threads;
     private int _idleThreads;
-    private int _unfinished;
-    private long _lastBegunAt;
+    private long _period;
+    private int _connections;
+    private bool _wasCrowded;
 
     /// <summary>Decodes long requests and bursts of reads.</summary>
     public static SlowLane Requests { get; } = new("zab-requests");
@@ -45,12 +47,31 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    private bool MayBegin =>
-        _unfinished < MaxUnfinished * Math.Max(1, _maxThreads) || Time.GetElapsedTime(_lastBegunAt) >= TrickleInterval;
+    /// <summary>
+    /// True if a connection may run one short step on its current thread, which saves waking the lane's. An empty queue
+    /// is not enough for that, because it would stay empty while a whole crowd bypasses it.
+    /// </summary>
+    /// <param name="lastPeriod">The period in which the connection was last counted; 0 at first.</param>
+    public bool MayBypass(ref long lastPeriod)
+    {
+        lock (_lock)
+        {
+            var period = 1 + (Time.GetTimestamp() / (Time.TimestampFrequency / PeriodsPerSecond));
+            if (period != _period)
+            {
+                _wasCrowded = period == _period + 1 && _connections > MaxBypassing;
+                (_period, _connections) = (period, 0);
+            }
+            if (lastPeriod != period) _connections++;
+            lastPeriod = period;
+            return Count == 0 && _connections <= MaxBypassing && !_wasCrowded;
+        }
+    }
 
-    private bool CanRun => _inOrder.Count > 0 || (_newestFirst.Count > 0 && MayBegin);
-
-    /// <summary>Queues a step, which must neither throw nor wait for the network.</summary>
+    /// <summary>
+    /// Queues a step, which must not wait for the network. A connection's step catches its own faults. Any other fault
+    /// may concern the replicated state, so it ends the process, as it would on the thread pool.
+    /// </summary>
     public void Add(Action step)
     {
         lock (_lock)
@@ -61,12 +82,8 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     }
 
     /// <summary>Sends a message in its turn. With inline dispatch, an idle actor handles it on the lane.</summary>
-    public void Tell(IActorRef actor, object message) => Add(() =>
-    {
-        var isOpen = InlineDispatch.Open(InlineDispatch.Few);
-        actor.Tell(message, ActorRefs.NoSender);
-        if (isOpen) InlineDispatch.Close();
-    });
+    public void Tell(IActorRef actor, object message) =>
+        Add(() => InlineDispatch.Tell(actor, message, InlineDispatch.Few));
 
     /// <summary>
     /// Starts work that runs on other threads, and cannot be cut into steps. Its turn lasts until it ends, so a crowd's
@@ -105,40 +122,28 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         }
     });
 
-    /// <summary>
-    /// Counts begun work that needs further steps. At the limit, <see cref="EnterNewestFirst"/> slows to a trickle:
-    /// while clients are slow to answer, the lane would otherwise begin more than anyone can finish in time.
-    /// </summary>
-    /// <param name="work">Ends the count. Its failure is ignored.</param>
-    /// <param name="timeout">Also ends it, so that stalled clients do not slow others down for long.</param>
-    public async Task CountAsUnfinishedAsync(Task work, TimeSpan timeout)
-    {
-        lock (_lock) _unfinished++;
-        await work.WaitAsync(timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_lock)
-        {
-            _unfinished--;
-            Wake();
-        }
-    }
-
     /// <summary>Runs the next step on this thread; returns false if there is none.</summary>
     public bool RunNext()
     {
         Action? step;
         lock (_lock)
         {
-            if (!CanRun) return false;
+            if (Count == 0) return false;
             if (!_inOrder.TryDequeue(out step))
             {
                 step = _newestFirst.First!.Value;
                 _newestFirst.RemoveFirst();
-                _lastBegunAt = Time.GetTimestamp();
             }
         }
         IsInStep = true;
-        step();
-        IsInStep = false;
+        try
+        {
+            step();
+        }
+        finally
+        {
+            IsInStep = false;
+        }
         return true;
     }
 
@@ -181,7 +186,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         lock (_lock)
         {
             _idleThreads++;
-            var continues = CanRun || Monitor.Wait(_lock, Count > 0 ? TrickleInterval : IdleTimeout) || Count > 0;
+            var continues = Count > 0 || Monitor.Wait(_lock, IdleTimeout) || Count > 0;
             _idleThreads--;
             if (!continues) _threads--;
             return continues;

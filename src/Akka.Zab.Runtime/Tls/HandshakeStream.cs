@@ -8,8 +8,6 @@ namespace Akka.Zab.Client.Remoting;
 /// </summary>
 internal class HandshakeStream(Stream input, Stream output) : Stream
 {
-    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(5);
-
     private SlowLane? _lane;
     private bool _hasRead;
 
@@ -43,9 +41,7 @@ internal class HandshakeStream(Stream input, Stream output) : Stream
         await lane.EnterNewestFirst(cancellationToken);
         if (cancellationToken.IsCancellationRequested) return false;
         _lane = lane;
-        var running = handshake();
-        _ = lane.CountAsUnfinishedAsync(running, StalledAfter);
-        await running.ConfigureAwait(false);
+        await handshake().ConfigureAwait(false);
         _lane = null;
         return true;
     }

@@ -117,8 +117,15 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         // Dispatch the history actor inline, because it has the next rows to write. If it has none, the peer also runs here, and so
         // do the messages that it sends to other servers.
         var isOpen = InlineDispatch.Open(InlineDispatch.Few);
-        Answer(write, failure, refusals);
-        if (isOpen) InlineDispatch.Close(hasWork);
+        try
+        {
+            Answer(write, failure, refusals);
+        }
+        finally
+        {
+            if (isOpen) InlineDispatch.Close(hasWork);
+        }
+
         return true;
     }
 

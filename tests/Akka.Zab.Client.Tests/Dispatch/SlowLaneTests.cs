@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Dispatch;
+using Akka.Zab.Client.Remoting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests.Dispatch;
@@ -25,24 +26,50 @@ public class SlowLaneTests
     }
 
     [Fact]
-    public async Task At_the_limit_of_unfinished_work_new_work_trickles_until_some_ends_or_stalls()
+    public void Handshakes_that_wait_for_the_network_delay_no_others()
     {
-        var (time, work) = (new FakeTimeProvider(), new TaskCompletionSource());
-        var lane = new SlowLane("manual", maxThreads: 0) { Time = time };
-        await lane.CountAsUnfinishedAsync(work.Task, TimeSpan.FromMilliseconds(1));
-        for (var i = 1; i < SlowLane.MaxUnfinished; i++)
-            _ = lane.CountAsUnfinishedAsync(new TaskCompletionSource().Task, Timeout.InfiniteTimeSpan);
-        var last = lane.CountAsUnfinishedAsync(work.Task, Timeout.InfiniteTimeSpan);
-        for (var i = 0; i < 3; i++) lane.EnterNewestFirst(default).OnCompleted(() => { });
-        lane.Add(() => { });
-        Assert.Equal((true, true, false), (lane.RunNext(), lane.RunNext(), lane.RunNext()));
+        var (lane, begun) = (new SlowLane("manual", maxThreads: 0) { Time = new FakeTimeProvider() }, 0);
+
+        for (var i = 0; i < 400; i++)
+        {
+            _ = new HandshakeStream(Stream.Null, Stream.Null).RunAsync(lane, StallAsync, default);
+            lane.RunNext();
+        }
+
+        Assert.Equal((400, 0), (begun, lane.Count));
+
+        Task StallAsync()
+        {
+            begun++;
+            return new TaskCompletionSource().Task;
+        }
+    }
+
+    [Fact]
+    public void A_fault_outside_a_connection_is_not_swallowed_and_leaves_the_thread_as_it_was()
+    {
+        var lane = new SlowLane("manual", maxThreads: 0);
+        lane.Tell(actor: null!, "turn");
+
+        Assert.Throws<NullReferenceException>(() => lane.RunNext());
+
+        var wasClosed = InlineDispatch.Open();
+        InlineDispatch.Close();
+        Assert.Equal((true, false), (wasClosed, SlowLane.IsInStep));
+    }
+
+    [Fact]
+    public void A_few_connections_bypass_an_empty_lane_but_a_crowd_does_not()
+    {
+        var time = new FakeTimeProvider();
+        var (lane, connections) = (new SlowLane("manual", maxThreads: 0) { Time = time }, new long[1000]);
+        int Bypassing(int count) => Enumerable.Range(0, count).Count(i => lane.MayBypass(ref connections[i]));
+
+        Assert.Equal([16, 16, 16, 0], [Bypassing(16), Bypassing(16), Bypassing(1000), Bypassing(1)]);
         time.Advance(TimeSpan.FromMilliseconds(100));
-        Assert.Equal((true, false), (lane.RunNext(), lane.RunNext()));
-
-        work.SetCanceled();
-        await last;
-
-        Assert.True(lane.RunNext());
+        Assert.Equal(0, Bypassing(1));
+        time.Advance(TimeSpan.FromMilliseconds(100));
+        Assert.Equal(1, Bypassing(1));
     }
 
     [Fact]
