@@ -19,11 +19,11 @@ internal sealed class ClientConnection : IClientSink
 {
     // The transport calls the read loop inline for as long as data arrives. Yielding frees its thread for other sockets.
     internal const int ReadsPerYield = 128;
+    const int SentBytesPerYield = ReadsPerYield * ReplyCost.Short;
 
     readonly DateTimeOffset _openedAt = DateTimeOffset.UtcNow;
     readonly PipeReader _input;
     readonly IActorRef _registry;
-    readonly Action<ClientConnection, Exception> _onFault;
     readonly string? _certificate;
 
     readonly ConnectionState _state;
@@ -57,15 +57,14 @@ internal sealed class ClientConnection : IClientSink
         OutstandingBudget? budget = null,
         string? certificate = null)
     {
-        (_input, Remote, _registry, _onFault, _certificate) = (transport.Input, remote, registry, onFault, certificate);
+        (_input, Remote, _registry, _certificate) = (transport.Input, remote, registry, certificate);
         budget ??= new OutstandingBudget(long.MaxValue);
-        _state = new ConnectionState(OnClosed);
+        _state = new ConnectionState(OnClosed, fault => onFault(this, fault));
         _handshake = new ConnectionHandshake(transport, limits, words);
         _requests = new RequestReader(limits);
         _largeRequests = new LargeRequestGate(_state, budget, limits.StallTimeout);
         _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
-        _replies = new ReplyWriter(
-            transport.Output, _state, _flow, limits, fault => onFault(this, fault), why => OnRefused?.Invoke(why));
+        _replies = new ReplyWriter(transport.Output, _state, _flow, limits, why => OnRefused?.Invoke(why));
         _direct = new DirectReader(_state, _requests, _flow, _replies, limits);
         _lane = limits.RequestLane;
     }
@@ -135,7 +134,7 @@ internal sealed class ClientConnection : IClientSink
         }
         catch (Exception e)
         {
-            _onFault(this, e);
+            _state.Fail(e);
         }
         finally
         {
@@ -190,7 +189,7 @@ internal sealed class ClientConnection : IClientSink
     /// <summary>Performs the handshake and returns the session's actor; null if the connection gets no session.</summary>
     async Task<IActorRef?> AttachAsync()
     {
-        if (await _handshake.ReadAsync().ConfigureAwait(false) is not { } connect) return null;
+        if (await _handshake.ReadAsync(_state).ConfigureAwait(false) is not { } connect) return null;
         _registry.Tell(new AttachClient(connect, this, Remote) { Certificate = _certificate }, ActorRefs.NoSender);
 
         // Requests that arrived with the handshake stay in the pipe until the session is attached.
@@ -200,10 +199,14 @@ internal sealed class ClientConnection : IClientSink
 
     async Task ReadAsync(IActorRef session)
     {
-        var nextLength = 0;
+        var (nextLength, sentAtYield) = (0, 0L);
         for (var reads = 1; ; reads++)
         {
-            if (reads % ReadsPerYield == 0) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (reads % ReadsPerYield == 0 || _flow.SentBytes - sentAtYield >= SentBytesPerYield)
+            {
+                sentAtYield = _flow.SentBytes;
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            }
             // A request that holds a reservation is always read to its end, or it would block other connections.
             if (!_largeRequests.IsReserved)
             {
@@ -265,20 +268,21 @@ internal sealed class ClientConnection : IClientSink
         // Inline dispatch runs the session and the replica on this thread. After a large batch or a partial frame more requests
         // are about to arrive, so the session runs on the thread pool and handles them together.
         // Expensive requests stay on their lane.
-        var isInline = (isInTurn || (received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold))
-            && InlineDispatch.Open(InlineDispatch.Usual);
-        session.Tell(new ClientRequests(batch.Requests), ActorRefs.NoSender);
-        if (isInline) InlineDispatch.Close();
+        var requests = new ClientRequests(batch.Requests);
+        if (isInTurn || (received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold))
+            InlineDispatch.Tell(session, requests, InlineDispatch.Usual);
+        else
+            session.Tell(requests, ActorRefs.NoSender);
         return end;
     }
 
     // Runs under the state's lock.
     void OnClosed()
     {
+        // Cancelling may continue the read loop inline, which must not happen under the lock.
+        ThreadPool.UnsafeQueueUserWorkItem(_ => _state.Guard(_input.CancelPendingRead), null);
         _flow.Close();
         _replies.DropQueued();
-        // Cancelling may continue the read loop inline, which must not happen under the lock.
-        ThreadPool.UnsafeQueueUserWorkItem(static input => input.CancelPendingRead(), _input, preferLocal: false);
     }
 
     void CloseAndDetach()

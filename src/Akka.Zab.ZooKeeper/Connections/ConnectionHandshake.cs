@@ -16,11 +16,11 @@ internal sealed class ConnectionHandshake(IDuplexPipe transport, ConnectionLimit
     /// Reads the connect request. Returns null if the connection should close: it sent a four-letter word, which is answered
     /// here, or something invalid, or nothing in time.
     /// </summary>
-    public async Task<Connect?> ReadAsync()
+    public async Task<Connect?> ReadAsync(ConnectionState state)
     {
         var input = transport.Input;
         using var timeout = new Timer(
-            static input => ((PipeReader)input!).CancelPendingRead(), input, limits.StallTimeout, Timeout.InfiniteTimeSpan);
+            _ => state.Guard(input.CancelPendingRead), null, limits.StallTimeout, Timeout.InfiniteTimeSpan);
         while (true)
         {
             var result = await input.ReadAsync().ConfigureAwait(false);

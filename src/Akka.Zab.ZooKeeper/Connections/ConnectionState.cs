@@ -5,7 +5,8 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// signal that wakes the read loop.
 /// </summary>
 /// <param name="onClosed">Called once, under the lock, when the connection closes.</param>
-internal sealed class ConnectionState(Action onClosed)
+/// <param name="onFault">Reports an internal error.</param>
+internal sealed class ConnectionState(Action onClosed, Action<Exception> onFault)
 {
     TaskCompletionSource? _signal;
     volatile bool _isClosed;
@@ -17,15 +18,35 @@ internal sealed class ConnectionState(Action onClosed)
     /// <summary>True once no more is read or encoded. Output that is already flushed is still sent.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Closes the connection. Further calls do nothing.</summary>
+    /// <summary>Closes the connection. It never throws, and further calls do nothing.</summary>
     public void Close()
     {
         lock (Lock)
         {
             if (_isClosed) return;
             _isClosed = true;
-            onClosed();
+            Guard(onClosed);
             Signal();
+        }
+    }
+
+    /// <summary>Reports an internal error, and closes the connection.</summary>
+    public void Fail(Exception fault)
+    {
+        onFault(fault);
+        Close();
+    }
+
+    /// <summary>Runs a callback of a timer or the thread pool, where an exception would end the process.</summary>
+    public void Guard(Action callback)
+    {
+        try
+        {
+            callback();
+        }
+        catch (Exception e)
+        {
+            Fail(e);
         }
     }
 

@@ -30,8 +30,7 @@ internal sealed class DirectReader(
         lock (state.Lock)
         {
             if (!replies.IsIdle || flow.InFlight.Requests > 0 || !reads.TryBegin(out var view)) return;
-            var maxBytes = isInTurn ? limits.ReplyBuffer : Math.Min(limits.ReplyBuffer, ReplyCost.Short);
-            answeredBytes = Encode(received, reads, view, maxBytes);
+            answeredBytes = Encode(received, reads, view, isInTurn);
             if (answeredBytes == 0) return;
             replies.BeginWrite();
         }
@@ -40,18 +39,23 @@ internal sealed class DirectReader(
     }
 
     /// <summary>Encodes the replies, and returns the total length of the requests that they answer.</summary>
-    int Encode(in ReadOnlySequence<byte> received, DirectReads reads, TreeView view, int maxBytes)
+    int Encode(in ReadOnlySequence<byte> received, DirectReads reads, TreeView view, bool mayBeLong)
     {
         var readAt = Stopwatch.GetTimestamp();
         var writer = new JuteWriter(replies.Buffer);
         var (count, bytes, xid, operation) = (0, 0, 0, 0);
         var span = received.FirstSpan;
-        while (writer.Written < maxBytes)
+        while (writer.Written < limits.ReplyBuffer)
         {
             if (!requests.TryPeek(span, out var frame))
             {
                 span = requests.Contiguous(received.Slice(bytes));
                 if (!requests.TryPeek(span, out frame)) break;
+            }
+            if (writer.Written >= ReplyCost.Short && !mayBeLong)
+            {
+                mayBeLong = replies.MayBypassLane();
+                if (!mayBeLong) break;
             }
             if (!DirectReply.TryWrite(ref writer, frame, reads, ref view, limits.MaxReply)) break;
             (xid, operation) = (new JuteReader(frame).ReadInt(), RequestDecoder.OperationOf(frame));

@@ -13,11 +13,15 @@ namespace Akka.Zab.ZooKeeper.Connections;
 internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget budget, Action<LastAnswer> onBatchAnswered)
 {
     int _chargedBytes;
+    int _writeCredit;
     long _receivedBytes;
     Queue<(long Start, OutstandingBudget.Reservation Room)>? _largeWrites;
 
     /// <summary>The requests that have no reply yet.</summary>
     public InFlightRequests InFlight { get; } = new(limits.Metrics);
+
+    /// <summary>The bytes of all output so far.</summary>
+    public long SentBytes { get; private set; }
 
     /// <summary>True if <see cref="MayRead"/> last returned false.</summary>
     public bool IsPaused { get; private set; }
@@ -37,7 +41,7 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     /// <summary>Asks for room for the large write that starts the next batch, until that batch is answered.</summary>
     public OutstandingBudget.Reservation ReserveWrite(int bytes)
     {
-        var room = limits.LargeWrites.Reserve(bytes);
+        var room = limits.LargeWrites.Reserve(bytes, ref _writeCredit);
         (_largeWrites ??= new()).Enqueue((_receivedBytes, room));
         return room;
     }
@@ -57,6 +61,7 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     /// <summary>Records output that was encoded, and returns the bytes of fully answered batches to the budget.</summary>
     public void Answered(in EncodedOutput output)
     {
+        SentBytes += output.Bytes;
         limits.Metrics.Sent(output.Bytes, output.Replies);
         var isBatchAnswered = InFlight.Answered(output, Stopwatch.GetTimestamp());
         ChargeAtMost(InFlight.Bytes);

@@ -14,6 +14,7 @@ internal sealed class LargeRequestGate(ConnectionState state, OutstandingBudget 
 
     OutstandingBudget.Reservation? _reservation;
     Timer? _stallTimer;
+    int _credit;
 
     /// <summary>True from <see cref="ReserveAsync"/> until <see cref="Release"/>.</summary>
     public bool IsReserved => _reservation is not null;
@@ -21,7 +22,7 @@ internal sealed class LargeRequestGate(ConnectionState state, OutstandingBudget 
     /// <summary>Waits until the budget has room for the request, or the connection is closed.</summary>
     public async Task ReserveAsync(int bytes)
     {
-        await WaitAsync(_reservation = budget.Reserve(bytes)).ConfigureAwait(false);
+        await WaitAsync(_reservation = budget.Reserve(bytes, ref _credit)).ConfigureAwait(false);
         _stallTimer = new Timer(
             _ =>
             {

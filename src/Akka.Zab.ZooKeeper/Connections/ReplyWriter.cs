@@ -15,17 +15,16 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <param name="state">The connection. Its lock guards this class.</param>
 /// <param name="flow">Is told which requests are answered.</param>
 /// <param name="limits">The limits of one connection.</param>
-/// <param name="onFault">Receives the exception if a reply cannot be encoded.</param>
 /// <param name="onRefused">Receives what a limit did to the client.</param>
 internal sealed class ReplyWriter(
-    PipeWriter output, ConnectionState state, FlowControl flow, ConnectionLimits limits, Action<Exception> onFault,
-    Action<string> onRefused)
+    PipeWriter output, ConnectionState state, FlowControl flow, ConnectionLimits limits, Action<string> onRefused)
 {
     readonly ReplyQueue _queue = new(limits, onRefused);
     long _maxQueued = limits.MaxWaitingOutputs;
     bool _isWriting;
     bool _closeWhenSent;
     int _blockedFlushes;
+    long _lanePeriod;
 
     /// <summary>True while a flush waits for the client to read.</summary>
     public bool IsBlocked { get; private set; }
@@ -48,12 +47,10 @@ internal sealed class ReplyWriter(
     }
 
     /// <summary>Flushes what the writer has written, then sends whatever was queued meanwhile.</summary>
-    public void Flush()
-    {
-        while (TryFlush() && TryEncode())
-        {
-        }
-    }
+    public void Flush() => Write(isEncoded: true);
+
+    /// <summary>True if long output may be encoded outside the slow lane. Call it under the lock.</summary>
+    public bool MayBypassLane() => limits.ReplyLane.MayBypass(ref _lanePeriod);
 
     /// <summary>Queues replies and events, and sends them unless another thread is the writer.</summary>
     public void Send(ClientOutput[] outputs)
@@ -71,7 +68,7 @@ internal sealed class ReplyWriter(
             if (_isWriting) return;
             _isWriting = true;
         }
-        if (TryEncode()) Flush();
+        Write();
     }
 
     /// <summary>Raises the queue's limit, because each restored watch may fire at once. Call it under the lock.</summary>
@@ -130,31 +127,38 @@ internal sealed class ReplyWriter(
         }
     }
 
+    /// <summary>Runs the writer. Its thread may be a lane's, the pool's or an actor's, so it never throws.</summary>
+    void Write(bool isEncoded = false, bool isInTurn = false)
+    {
+        try
+        {
+            var hasOutput = isEncoded || TryEncode(isInTurn);
+            while (hasOutput) hasOutput = TryFlush() && TryEncode();
+        }
+        catch (Exception e)
+        {
+            state.Fail(e);
+            lock (state.Lock) _isWriting = false;
+            state.Signal();
+        }
+    }
+
     /// <summary>Encodes the next part of the queue. Returns false, and ends the caller's turn as the writer, if there is none.</summary>
     /// <param name="isInTurn">False outside the slow lane, which then takes over as the writer of a long queue.</param>
     bool TryEncode(bool isInTurn = false)
     {
         lock (state.Lock)
         {
-            if (!isInTurn && !state.IsClosed && _queue.IsLong)
+            if (!isInTurn && !state.IsClosed && _queue.IsLong && (_queue.IsVeryLong || !MayBypassLane()))
             {
                 limits.ReplyLane.Add(TakeTurn);
                 return false;
             }
-            try
+            if (!state.IsClosed && !_queue.IsEmpty)
             {
-                if (!state.IsClosed && !_queue.IsEmpty)
-                {
-                    flow.Answered(_queue.Encode(output, flow.InFlight.Shapes));
-                    _closeWhenSent |= _queue.After != AfterReply.GoOn;
-                    return true;
-                }
-            }
-            catch (Exception e)
-            {
-                // A reply that does not match its request is a bug in the server. It costs only this connection.
-                state.Close();
-                onFault(e);
+                flow.Answered(_queue.Encode(output, flow.InFlight.Shapes));
+                _closeWhenSent |= _queue.After != AfterReply.GoOn;
+                return true;
             }
             _isWriting = false;
             if (_closeWhenSent) state.Close();
@@ -179,15 +183,12 @@ internal sealed class ReplyWriter(
         return false;
     }
 
-    void TakeTurn()
-    {
-        if (TryEncode(isInTurn: true)) Flush();
-    }
+    void TakeTurn() => Write(isInTurn: true);
 
     void Unblock()
     {
         lock (state.Lock) IsBlocked = false;
-        if (TryEncode()) Flush();
+        Write();
     }
 
     async Task FlushOrCloseAsync()
@@ -202,7 +203,7 @@ internal sealed class ReplyWriter(
         }
         catch (Exception e)
         {
-            onFault(e);
+            state.Fail(e);
         }
         state.Close();
     }

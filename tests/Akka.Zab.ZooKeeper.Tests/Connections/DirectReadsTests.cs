@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Metrics;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
@@ -66,6 +67,22 @@ public class DirectReadsTests : ActorTest
 
         for (var xid = 1; xid <= 1000; xid++) Assert.Equal(xid, await XidAsync(client));
         Assert.False(HasMessages);
+    }
+
+    [Theory]
+    [InlineData(0, 101)]
+    [InlineData(1, 62)]
+    public async Task Over_64_KiB_are_answered_directly_only_if_nobody_waits(int waiting, int firstOfSession)
+    {
+        var lane = new SlowLane("manual", maxThreads: 0);
+        for (var i = 0; i < waiting; i++) lane.Add(() => { });
+        var client = await ConnectAsync(new ConnectionLimits { ReplyLane = lane });
+
+        // Each reply has 1,092 bytes. The last read sets a watch.
+        await client.SendAsync([.. Enumerable.Range(1, 101).Select(
+            xid => Frame.Request(xid, 4).String("/a/größer").Bool(xid == 101).WithLength())]);
+
+        Assert.Equal(firstOfSession, (await ExpectMsgAsync<ClientRequests>()).Requests[0].Xid);
     }
 
     [Fact]

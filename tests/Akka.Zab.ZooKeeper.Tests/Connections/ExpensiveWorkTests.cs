@@ -38,6 +38,23 @@ public class ExpensiveWorkTests : ConnectionTestKit
         Assert.Equal(Reply(3, 1, -101), await client.ReceiveAsync());
     }
 
+    [Fact]
+    public async Task A_reply_of_100_KB_takes_a_turn_only_if_others_wait()
+    {
+        var (client, sink) = await ConnectedAsync(new ConnectionLimits { ReplyLane = _lane });
+        await client.SendAsync(Get(1, "/a"), Get(2, "/a"));
+        await Session.ExpectMsgAsync<ClientRequests>();
+        var reply = new DataReply(new byte[100_000], default);
+
+        sink.Deliver([new ClientOutput(1, 1, reply)]);
+        Assert.Equal(0, _lane.Count);
+        Assert.Equal(100_092, (await client.ReceiveAsync())!.Length);
+
+        _lane.Add(() => { });
+        sink.Deliver([new ClientOutput(2, 1, reply)]);
+        Assert.Equal(2, _lane.Count);
+    }
+
     [Theory]
     [InlineData("burst")]
     [InlineData("watches")]

@@ -47,7 +47,7 @@ public class LargeRequestBudgetTests : ConnectionTestKit
         var (stalled, _) = await ConnectedAsync(new ConnectionLimits(HandshakeTimeout: TimeSpan.FromSeconds(1)), budget: _budget);
         await stalled.SendAsync(Large(1)[..100]);
         await AwaitConditionAsync(() => Task.FromResult(_budget.IsExhausted), TestClient.Patience);
-        using var next = _budget.Reserve(60_000);
+        using var next = Reserve(_budget, 60_000);
         await stalled.Ended;
         await next.Granted.WaitAsync(TestClient.Patience);
     }
@@ -99,6 +99,50 @@ public class LargeRequestBudgetTests : ConnectionTestKit
         second.Connection.Abort();
         Assert.Equal((false, (2 << 20) - 1), (limits.LargeWrites.HasWaiting, limits.LargeWrites.Used));
     }
+
+    [Theory]
+    [InlineData(60_000, 1)]
+    [InlineData(500_000, 8)]
+    public async Task A_turn_is_worth_as_many_bytes_as_the_other_writers_get(int otherBytes, int writesInTurn)
+    {
+        var limits = new ConnectionLimits();
+        var (gate, (client, _)) = (limits.LargeWrites, await ConnectedAsync(limits));
+        gate.Take((2 << 20) - 1);
+        var ahead = Reserve(gate, otherBytes);
+        await client.SendAsync(Large(1));
+        await Poll.UntilAsync(() => gate.HasWaiting, TestClient.Patience);
+        var behind = Reserve(gate, otherBytes);
+        ahead.Dispose();
+        await ExpectRequestAsync(1);
+
+        for (var xid = 2; xid <= writesInTurn; xid++)
+        {
+            await client.SendAsync(Large(xid));
+            await ExpectRequestAsync(xid);
+        }
+
+        Assert.False(behind.Granted.IsCompleted);
+        behind.Dispose();
+        await client.SendAsync(Large(0));
+        await Poll.UntilAsync(() => gate.HasWaiting, TestClient.Patience);
+        Assert.False(Session.HasMessages);
+    }
+
+    [Fact]
+    public void Turns_that_have_begun_wait_beyond_the_overdraft_and_then_go_first()
+    {
+        var gate = new OutstandingBudget(100, overdraft: 50);
+        var (first, next) = (Reserve(gate, 100), Reserve(gate, 100));
+        var begun = Enumerable.Range(0, 4).Select(_ => Reserve(gate, 30, credit: 30).Granted).ToArray();
+        Assert.Equal([true, true, false, false], begun.Select(granted => granted.IsCompleted));
+
+        first.Dispose();
+
+        Assert.Equal((120, false), (gate.Used, next.Granted.IsCompleted));
+    }
+
+    static OutstandingBudget.Reservation Reserve(OutstandingBudget budget, int bytes, int credit = 0) =>
+        budget.Reserve(bytes, ref credit);
 
     static byte[] Large(int xid) => Frame.Request(xid, 5).String("/a").Buffer(new byte[60_000]).Int(-1).WithLength();
 

@@ -21,14 +21,14 @@ internal sealed class TestClient
     public TestClient(
         IActorRef registry, ConnectionLimits? limits = null, AnswerWord? words = null,
         int serverBuffer = 1 << 20, OutstandingBudget? budget = null, Func<PipeWriter, PipeWriter>? output = null,
-        PipeOptions? input = null)
+        PipeOptions? input = null, Func<PipeReader, PipeReader>? reader = null)
     {
         _toServer = new Pipe(input ?? new PipeOptions(pauseWriterThreshold: 0));
         _toClient = new Pipe(
             new PipeOptions(pauseWriterThreshold: serverBuffer, resumeWriterThreshold: serverBuffer / 2));
         _output = output?.Invoke(_toClient.Writer) ?? _toClient.Writer;
         Connection = new ClientConnection(
-            new Duplex(_toServer.Reader, _output),
+            new Duplex(reader?.Invoke(_toServer.Reader) ?? _toServer.Reader, _output),
             "127.0.0.1:1234",
             registry,
             limits ?? new ConnectionLimits(),
