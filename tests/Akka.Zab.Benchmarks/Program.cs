@@ -129,7 +129,7 @@ static string Setting(string variable, string otherwise) =>
 
 static async Task InFolderAsync(Func<string, Task> run)
 {
-    var folder = Path.Combine(Setting("WORK_DIR", Path.GetTempPath()), $"zab-bench-{Environment.ProcessId}");
+    var folder = Path.Combine(Ensemble.WorkDir, $"zab-bench-{Environment.ProcessId}");
     Directory.CreateDirectory(folder);
     PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
     var registrations = signals.Select(signal => PosixSignalRegistration.Create(signal, _ =>

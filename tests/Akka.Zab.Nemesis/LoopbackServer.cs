@@ -44,7 +44,7 @@ internal sealed class LoopbackServer(int id, string folder, int port) : IAsyncDi
     {
         var process = _process ??=
             ZabProcess.Start("server", "--config", $"{Data}.conf", "--data", Data, "--log", $"{Data}.log");
-        return FourLetterClient.WaitUntilServingAsync(port, () => process.HasExited ? process.Output : null);
+        return FourLetterClient.WaitUntilServingAsync(port, () => process.HasExited ? process.Transcript : null);
     }
 
     public async Task<bool> LeadsAsync() =>
@@ -52,6 +52,10 @@ internal sealed class LoopbackServer(int id, string folder, int port) : IAsyncDi
 
     public void Signal(string signal) => Assert.True(Command.Signal(_process!.Id, signal), $"Server {id} has exited.");
 
-    /// <summary>Kills the process. The server can be started again.</summary>
-    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _process, null)?.DisposeAsync() ?? default;
+    /// <summary>Saves the process's output and any exit code, and kills it. The server can be started again.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _process, null) is not { } process) return;
+        await using (process) await File.AppendAllTextAsync($"{Data}.out", process.Transcript);
+    }
 }

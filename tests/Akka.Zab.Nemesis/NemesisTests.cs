@@ -24,6 +24,19 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 
     [NemesisFact]
+    public async Task A_server_that_exits_leaves_its_files_and_its_exit_code()
+    {
+        var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
+        using var run = Command.For(typeof(NemesisTests).Assembly, $"{FaultMode.Random}", $"{PlainSeed}", "0", folder)
+            .With("ZAB_PROGRAM", $"{folder}/missing.dll").Under(ServerNetwork.Namespaces).Start();
+
+        Assert.Contains("server 1 exited unexpectedly with 1", await run.StandardOutput.ReadToEndAsync());
+        Assert.True(File.Exists($"{folder}/{PlainSeed}/copy-1/zab.conf"));
+        Assert.NotEmpty(await File.ReadAllTextAsync($"{folder}/{PlainSeed}/1.stderr"));
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [NemesisFact]
     public Task The_guarantees_hold_under_random_faults() => RunAsync(FaultMode.Random, InitSeed);
 
     [NemesisFact]

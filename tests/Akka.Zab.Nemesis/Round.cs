@@ -38,10 +38,31 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
                 Syncs = syncLibrary is null ? null : new SyncDelay(syncLibrary, Path.Combine(folder, $"delay-{id}")),
             };
         }).ToArray();
+        var hasPassed = false;
+        try
+        {
+            await RunAsync(servers, network, setup, tally);
+            hasPassed = _violations.Count == 0;
+            return _violations;
+        }
+        finally
+        {
+            // The disks vanish with the namespaces, and a server's exit may surface as any exception.
+            foreach (var server in servers)
+            {
+                if (server.Failure is { } failure) Console.WriteLine(failure);
+                server.Kill();
+                server.Disk.Remove(hasPassed ? null : Path.Combine(folder, $"copy-{server.Id}"));
+            }
+        }
+    }
+
+    async Task RunAsync(ServerProcess[] servers, ServerNetwork network, RoundSetup setup, Tally tally)
+    {
         var journals = servers.Select(server => server.Journal).ToArray();
         foreach (var server in servers) server.Start();
         await AllServeAsync(servers, "at the start");
-        if (_violations.Count > 0) return _violations;
+        if (_violations.Count > 0) return;
         var administrator = setup.Init is null ? null : new Administrator(setup.Init, servers);
         if (administrator is not null) await administrator.CloseRootAsync();
 
@@ -97,9 +118,6 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
             if (server.FindLogFlood() is { } flood) Report("no log is flooded", $"server {server.Id}: {flood}");
         Count(tally, clients);
         foreach (var writer in writers) writer.Count(tally);
-        foreach (var server in servers)
-            server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
-        return _violations;
     }
 
     /// <summary>Lets a client die, injects the faults, and returns the violations of time bounds.</summary>

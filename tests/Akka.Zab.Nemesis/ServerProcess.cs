@@ -17,7 +17,6 @@ internal sealed class ServerProcess(
     Process? _process;
     bool _isMeantToRun;
     string? _failure;
-    string _lastError = "";
 
     public int Id => id;
 
@@ -36,11 +35,14 @@ internal sealed class ServerProcess(
 
     string Log => Path.Combine(folder, "server.log");
 
+    // This file is not on the server's disk, which may be full.
+    string Errors => $"{folder}.stderr";
+
     public IPEndPoint Endpoint { get; } = new(ServerNetwork.AddressOf(id), setup.ClientPort);
 
     /// <summary>Describes an unexpected or unclean exit; null if there was none.</summary>
     public string? Failure => _failure ??= _isMeantToRun && _process!.HasExited
-        ? $"server {id} exited unexpectedly with {_process.ExitCode}. {_lastError}\n{Tail()}"
+        ? $"server {id} exited unexpectedly with {_process.ExitCode}; {Errors} has its standard error.\n{Tail()}"
         : null;
 
     public void Start()
@@ -49,7 +51,10 @@ internal sealed class ServerProcess(
         _process?.Dispose();
         _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log])
             .With(Syncs?.Variables ?? []).Under(network.In(id)).InOwnSession().Start();
-        _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
+        _process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is not null) File.AppendAllLines(Errors, [line.Data]);
+        };
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
@@ -81,8 +86,8 @@ internal sealed class ServerProcess(
         // Records an unexpected exit before the kill hides it.
         _ = Failure;
         _isMeantToRun = false;
-        _process!.Kill();
-        _process.WaitForExit();
+        _process?.Kill();
+        _process?.WaitForExit();
     }
 
     /// <summary>Kills the server and deletes its data folder, which holds the journal unless that is in PostgreSQL.</summary>
@@ -189,7 +194,7 @@ internal sealed class ServerProcess(
     public bool HasLogged(string text) => File.ReadAllText(Log).Contains(text, StringComparison.Ordinal);
 
     /// <summary>The end of its log.</summary>
-    public string Tail() => string.Join('\n', File.ReadLines(Log).TakeLast(15));
+    public string Tail() => File.Exists(Log) ? string.Join('\n', File.ReadLines(Log).TakeLast(15)) : "";
 
     string Configuration()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Host;
 
@@ -65,9 +66,7 @@ internal sealed class StopSignal : IDisposable
 
     static void End()
     {
-        var logging = new Thread(() => Console.WriteLine("The shutdown timed out; exiting without completing it."));
-        logging.Start();
-        logging.Join(OutputTimeout);
+        ServerLog.WriteLast("The shutdown timed out; exiting without completing it.");
         Environment.Exit(ExitCode.Ok);
     }
 }

@@ -20,13 +20,17 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    private static readonly ConcurrentDictionary<Process, bool> Alive = [];
+    private static readonly ConcurrentDictionary<Process, (Ensemble Ensemble, int Id)> Alive = [];
 
     // An interrupted run continues until the program exits, and must not start a server after KillAll.
     private static readonly Lock Starting = new();
     private static bool isInterrupted;
 
     private readonly Dictionary<int, Process> processes = [];
+
+    /// <summary>WORK_DIR, below which each run has a temporary folder.</summary>
+    public static string WorkDir =>
+        Environment.GetEnvironmentVariable("WORK_DIR") is { Length: > 0 } given ? given : Path.GetTempPath();
 
     public string Name => name;
 
@@ -52,8 +56,10 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     {
         lock (Starting)
             isInterrupted = true;
-        foreach (var process in Alive.Keys)
+        foreach (var (process, (ensemble, id)) in Alive)
         {
+            if (Alive.TryRemove(process, out _) && process.HasExited)
+                ensemble.KeepLog(id, process);
             process.Kill();
             process.WaitForExit(TimeSpan.FromSeconds(2));
         }
@@ -88,7 +94,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         lock (Starting)
         {
             process = isInterrupted ? throw new InvalidOperationException("The run is interrupted.") : command.Start();
-            Alive[process] = true;
+            Alive[process] = (this, id);
         }
 
         var log = TextWriter.Synchronized(new StreamWriter(Path.Combine(Folder(id), "out"), append: true) { AutoFlush = true });
@@ -185,14 +191,16 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
     public abstract Task<long> LiveHeapAsync(int id);
 
-    /// <summary>kill -9.</summary>
+    /// <summary>Sends SIGKILL. If the server has exited by itself, its log and exit code are kept.</summary>
     public void Kill(int id)
     {
         if (!processes.TryGetValue(id, out var process))
             return;
+        var hadExited = process.HasExited;
         process.Kill();
         process.WaitForExit();
-        Alive.TryRemove(process, out _);
+        if (Alive.TryRemove(process, out _) && hadExited)
+            KeepLog(id, process);
     }
 
     /// <summary>Kills the servers: their data is not needed again.</summary>
@@ -236,7 +244,16 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         return line?[mode.Length..].Trim();
     }
 
-    private string LogTail(int id) => string.Join('\n', Directory.EnumerateFiles(Folder(id))
-        .Where(file => Path.GetFileName(file) is "out" or "server.log")
-        .SelectMany(file => File.ReadLines(file).TakeLast(8)));
+    private void KeepLog(int id, Process process)
+    {
+        var kept = Path.Combine(WorkDir, $"zab-exit-{id}-{DateTime.UtcNow:yyyyMMdd-HHmmss-fff}.log");
+        var exit = $"Server {id} of {Name} has ended with exit code {process.ExitCode}.";
+        File.WriteAllLines(kept, Logs(id).SelectMany(File.ReadLines).Prepend(exit));
+        Console.Error.WriteLine($"{exit} Its log is in {kept}");
+    }
+
+    private string LogTail(int id) => string.Join('\n', Logs(id).SelectMany(file => File.ReadLines(file).TakeLast(8)));
+
+    private IEnumerable<string> Logs(int id) =>
+        Directory.EnumerateFiles(Folder(id)).Where(file => Path.GetFileName(file) is "out" or "server.log");
 }

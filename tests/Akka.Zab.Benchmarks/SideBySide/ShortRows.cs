@@ -68,11 +68,22 @@ internal static class ShortRows
         foreach (var mode in (string[])["ephemeral", "create"])
             await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         await IdleAsync(benches, settings, "idle");
+        await FloodAsync(turns, "get-4k", $"-m get -v 4096 -k 8 -d {seconds}");
+        await FloodAsync(turns, "get-100k", $"-m get -v 100000 -c 1 -w 1 -k 1 -d {seconds}");
         await FloodAsync(turns, "set-4k", $"{SetsOf4Kb} -d {seconds}");
         await FloodAsync(turns, "set-64k", $"{SetsOf64Kb} -d {seconds}");
         // Each attempt leaves its znodes, and ZooKeeper's heap has no room for many.
         var once = new Turns(benches, settings with { Attempts = 1 });
         await FloodAsync(once, "set-spread", $"-m set -k 10000 -d {seconds}");
+        await once.TakeAsync("set-beside", async bench => [("set-beside", await BesideLargeWritersAsync(bench))]);
+    }
+
+    private static async Task<double> BesideLargeWritersAsync(Bench bench)
+    {
+        var large = bench.FloodAsync($"-m set -v 100000 -c 100 -w 4 -k 1 -d {bench.Settings.Seconds + 4}");
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        var small = bench.FloodAsync($"-m set -c 1 -w 1 -k 1 -d {bench.Settings.Seconds}");
+        return (await Task.WhenAll(small, large))[0]["p50_ms"];
     }
 
     private static FormattableString Watchers(Settings settings) => $"-m watch -c {settings.Clients} -w 4 -n {WatchRounds}";

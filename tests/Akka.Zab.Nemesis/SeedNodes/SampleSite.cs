@@ -107,7 +107,7 @@ internal sealed class SampleSite : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var (index, (host, process)) in _started.Index())
-            await File.WriteAllTextAsync($"{_folder}/{host}-{index:00}.log", process.Output);
+            await File.WriteAllTextAsync($"{_folder}/{host}-{index:00}.log", process.Transcript);
         await Task.WhenAll(_latest.Keys.Where(IsRunning).Select(KillAsync));
         foreach (var (_, process) in _started) await process.DisposeAsync();
     }

@@ -57,9 +57,14 @@ public sealed class ChartTests : IDisposable
     async Task<(int ExitCode, string Output)> RunAsync(string mode, string[] samples)
     {
         await File.WriteAllLinesAsync(_samples, samples);
+        return await Benchmarks(mode, _samples).RunAsync();
+    }
+
+    internal static Command Benchmarks(params string[] arguments)
+    {
         var own = new DirectoryInfo(AppContext.BaseDirectory);
         var program = Path.Combine(
             Repository.Folder, "tests", "Akka.Zab.Benchmarks", "bin", own.Parent!.Name, own.Name, "zab-benchmarks.dll");
-        return await new Command(Command.DotNetHost, program, mode, _samples).RunAsync();
+        return new Command([Command.DotNetHost, program, .. arguments]);
     }
 }

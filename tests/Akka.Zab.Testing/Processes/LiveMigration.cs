@@ -9,7 +9,8 @@ public sealed class LiveMigration(ZooKeeperQuorum zooKeeper, string folder, stri
     private readonly List<(string Name, ZabProcess Process)> _started = [];
 
     /// <summary>What all processes have printed so far.</summary>
-    public string Output => string.Concat(_started.Select(started => $"--- {started.Name}\n{started.Process.Output}"));
+    public string Output =>
+        string.Concat(_started.Select(started => $"--- {started.Name}\n{started.Process.Transcript}"));
 
     /// <summary>Starts the process that follows ZooKeeper and later replaces server <paramref name="id"/>.</summary>
     public ZabProcess Follow(int id, params string[] options) =>

@@ -39,6 +39,9 @@ public sealed class ZabProcess : IAsyncDisposable
         get { lock (_output) return _output.ToString(); }
     }
 
+    /// <summary><see cref="Output"/>, followed by the exit code if the process has exited.</summary>
+    public string Transcript => HasExited ? $"{Output}exit code {_process.ExitCode}\n" : Output;
+
     /// <summary>The command line of <c>zab</c>, for callers that manage the process themselves.</summary>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="build">The <c>zab.dll</c> to run; <see cref="Program"/> by default.</param>

@@ -1,3 +1,5 @@
+using Akka.Event;
+
 namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>Redirects a server's output to the configured log.</summary>
@@ -14,7 +16,20 @@ internal static class ServerLog
         var file = named ?? settings.File;
         if (file.Length > 0) Console.SetOut(new LogWriter(Open(file, settings, dataFolder)));
         if (settings.IsJson) Console.SetOut(new JsonLines(Console.Out, TimeProvider.System));
+        // The runtime reports a fatal exception only as plain text on standard error.
+        if (file.Length > 0 || settings.IsJson) AppDomain.CurrentDomain.UnhandledException += LogUnhandled;
     }
+
+    /// <summary>Writes the last entry of a process. Blocked output must not keep that process alive.</summary>
+    public static void WriteLast(object entry)
+    {
+        var logging = new Thread(() => Console.WriteLine(entry));
+        logging.Start();
+        logging.Join(StopSignal.OutputTimeout);
+    }
+
+    static void LogUnhandled(object sender, UnhandledExceptionEventArgs e) => WriteLast(new Error(
+        e.ExceptionObject as Exception, "zab", typeof(ServerLog), "This server exits after an unhandled exception."));
 
     static RotatingFile Open(string file, LogSettings settings, string dataFolder)
     {
