@@ -7,22 +7,27 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class UnexpectedExitTests : IDisposable
 {
+    private const string BlockErrors = "mkfifo full; exec 2<>full; dd if=/dev/zero of=full oflag=nonblock 2>/dev/null";
+
     private readonly FolderOfFiles _files = new();
 
     public void Dispose() => _files.Dispose();
 
     [Theory]
-    [InlineData("text", @"\[ERROR\]")]
-    [InlineData("json", "\"level\":\"error\"")]
-    public async Task An_unhandled_exception_reaches_the_log_file_and_ends_the_process(string format, string level)
+    [InlineData("text", @"\[ERROR\]", "")]
+    [InlineData("json", "\"level\":\"error\"", BlockErrors)]
+    public async Task An_unhandled_exception_reaches_the_log_file_and_ends_the_process(
+        string format, string level, string preparation)
     {
         var (port, log) = (FreePorts.InARow(1), _files.PathOf("server.log"));
         var config = _files.Write("zab.conf", $$"""
             akka.zab { log.format = {{format}}, client-port { host = "127.0.0.1", port = {{port}} } }
             """);
-        await using var zab = ZabProcess.StartWith(
-            new Dictionary<string, string> { ["DOTNET_STARTUP_HOOKS"] = typeof(ZabProcess).Assembly.Location },
-            "server", "--config", config, "--data", _files.PathOf("data"), "--log", log);
+        await using var zab = ZabProcess.StartScript("", $"""
+            cd {_files.Folder}; ulimit -c 0; {preparation}
+            export DOTNET_STARTUP_HOOKS={typeof(ZabProcess).Assembly.Location}
+            exec $ZAB server --config {config} --data data --log {log} --until-input-ends
+            """);
         await FourLetterClient.WaitUntilServingAsync(port, () => zab.HasExited ? zab.Output : null);
 
         ZabProcess.Signal(zab.Id, "HUP");
