@@ -15,6 +15,9 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     /// <summary>More connections than this within one period are a crowd, for <see cref="MayBypass"/>.</summary>
     private const int MaxBypassing = 16;
 
+    /// <summary>Up to this many steps of <see cref="EnterNewestFirst"/> run in order of arrival.</summary>
+    private const int ShortQueue = 64;
+
     private const int PeriodsPerSecond = 10;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
@@ -109,6 +112,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     /// <summary>
     /// Like <see cref="Enter"/>, for work that its client abandons after a timeout. It waits for all other steps, and
     /// the newest goes first: in an overloaded FIFO queue, every client would give up just before it is served.
+    /// A short queue is FIFO, or a few clients that keep connecting would starve the oldest.
     /// </summary>
     /// <param name="abandoned">Moves the caller ahead, so that it can release its memory. Nothing is thrown.</param>
     public Turn EnterNewestFirst(CancellationToken abandoned) => new(step =>
@@ -131,8 +135,9 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
             if (Count == 0) return false;
             if (!_inOrder.TryDequeue(out step))
             {
-                step = _newestFirst.First!.Value;
-                _newestFirst.RemoveFirst();
+                var next = _newestFirst.Count > ShortQueue ? _newestFirst.First! : _newestFirst.Last!;
+                _newestFirst.Remove(next);
+                step = next.Value;
             }
         }
         IsInStep = true;

@@ -46,7 +46,7 @@ internal sealed record ConnectionLimits(
     /// The large writes that all connections have passed on to the leader. It orders writes as they arrive, so further
     /// ones wait at their connections, where small writes can overtake them.
     /// </summary>
-    public OutstandingBudget LargeWrites { get; } = new(2 << 20, overdraft: 2 << 20);
+    public OutstandingBudget LargeWrites { get; } = new(2 << 20, overdraft: 1 << 20);
 
     /// <summary>Counts what these limits refused.</summary>
     public Refusals Refusals { get; } = new();

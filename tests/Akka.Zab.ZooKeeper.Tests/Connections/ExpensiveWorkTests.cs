@@ -98,13 +98,16 @@ public class ExpensiveWorkTests : ConnectionTestKit
         await using var silent = await RawSession.DialAsync(port.SecureEndpoint!);
         var older = ConnectAsync();
         await WhenQueuedAsync(1);
+        // Only a long queue serves its newest first.
+        for (var i = 1; i < 64; i++) _lane.EnterNewestFirst(default).OnCompleted(() => { });
         var newer = ConnectAsync();
 
-        await AwaitConditionAsync(() => Task.Run(() => (_lane.Count > 1 && !_lane.RunNext()) || Registry.HasMessages));
+        await AwaitConditionAsync(
+            () => Task.Run(() => (_lane.Count > 64 && !_lane.RunNext()) || Registry.HasMessages));
 
         await using var admitted = await newer.WaitAsync(TestClient.Patience);
         Assert.False(older.IsCompleted);
-        await AwaitConditionAsync(() => Task.Run(() => !_lane.RunNext() && older.IsCompleted));
+        await Poll.UntilAsync(() => Task.Run(() => !_lane.RunNext() && older.IsCompleted), TestClient.Patience, 1);
         await using var delayed = await older;
 
         async Task<SslStream> ConnectAsync()
