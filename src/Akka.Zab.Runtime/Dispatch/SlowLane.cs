@@ -12,8 +12,8 @@ namespace Akka.Zab.Client.Dispatch;
 /// <param name="maxThreads">The limit of threads; by default, one core is left free. They end when idle.</param>
 internal sealed class SlowLane(string name, int? maxThreads = null)
 {
-    /// <summary>More connections than this within one period are a crowd, for <see cref="MayBypass"/>.</summary>
-    private const int MaxBypassing = 16;
+    /// <summary>Connections are a crowd if their first steps within one period have more bytes than this.</summary>
+    private const int MaxBypassBytes = 1 << 20;
 
     /// <summary>Up to this many steps of <see cref="EnterNewestFirst"/> run in order of arrival.</summary>
     private const int ShortQueue = 64;
@@ -29,7 +29,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private int _threads;
     private int _idleThreads;
     private long _period;
-    private int _connections;
+    private long _demand;
     private bool _wasCrowded;
 
     /// <summary>Decodes long requests and bursts of reads.</summary>
@@ -54,20 +54,21 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     /// True if a connection may run one short step on its current thread, which saves waking the lane's. An empty queue
     /// is not enough for that, because it would stay empty while a whole crowd bypasses it.
     /// </summary>
+    /// <param name="bytes">The size of the step.</param>
     /// <param name="lastPeriod">The period in which the connection was last counted; 0 at first.</param>
-    public bool MayBypass(ref long lastPeriod)
+    public bool MayBypass(long bytes, ref long lastPeriod)
     {
         lock (_lock)
         {
             var period = 1 + (Time.GetTimestamp() / (Time.TimestampFrequency / PeriodsPerSecond));
             if (period != _period)
             {
-                _wasCrowded = period == _period + 1 && _connections > MaxBypassing;
-                (_period, _connections) = (period, 0);
+                _wasCrowded = period == _period + 1 && _demand > MaxBypassBytes;
+                (_period, _demand) = (period, 0);
             }
-            if (lastPeriod != period) _connections++;
+            if (lastPeriod != period) _demand += bytes;
             lastPeriod = period;
-            return Count == 0 && _connections <= MaxBypassing && !_wasCrowded;
+            return Count == 0 && _demand <= MaxBypassBytes && !_wasCrowded;
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class DirectReader(
             }
             if (writer.Written >= ReplyCost.Short && !mayBeLong)
             {
-                mayBeLong = replies.MayBypassLane();
+                mayBeLong = replies.MayBypassLane(writer.Written);
                 if (!mayBeLong) break;
             }
             if (!DirectReply.TryWrite(ref writer, frame, reads, ref view, limits.MaxReply)) break;

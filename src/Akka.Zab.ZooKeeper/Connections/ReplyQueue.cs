@@ -37,8 +37,8 @@ internal sealed class ReplyQueue(ConnectionLimits limits, Action<string> onRefus
     /// <summary>True if so much was queued that the rest belongs on a slow lane.</summary>
     public bool IsLong => !IsEmpty && _costSinceEmpty > ReplyCost.Short;
 
-    /// <summary>True if the queued output is too much to encode outside a slow lane, even if nobody waits.</summary>
-    public bool IsVeryLong => _costSinceEmpty > 2L * limits.ReplyBuffer;
+    /// <summary>The estimated bytes of all that was queued since the queue was last empty.</summary>
+    public long Cost => _costSinceEmpty;
 
     /// <summary>What the last encoded reply means for the connection. A reply that closes it discards the rest of the queue.</summary>
     public AfterReply After { get; private set; }

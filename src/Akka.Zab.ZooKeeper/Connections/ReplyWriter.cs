@@ -50,7 +50,8 @@ internal sealed class ReplyWriter(
     public void Flush() => Write(isEncoded: true);
 
     /// <summary>True if long output may be encoded outside the slow lane. Call it under the lock.</summary>
-    public bool MayBypassLane() => limits.ReplyLane.MayBypass(ref _lanePeriod);
+    public bool MayBypassLane(long bytes) =>
+        bytes <= 2L * limits.ReplyBuffer && limits.ReplyLane.MayBypass(bytes, ref _lanePeriod);
 
     /// <summary>Queues replies and events, and sends them unless another thread is the writer.</summary>
     public void Send(ClientOutput[] outputs)
@@ -149,7 +150,7 @@ internal sealed class ReplyWriter(
     {
         lock (state.Lock)
         {
-            if (!isInTurn && !state.IsClosed && _queue.IsLong && (_queue.IsVeryLong || !MayBypassLane()))
+            if (!isInTurn && !state.IsClosed && _queue.IsLong && !MayBypassLane(_queue.Cost))
             {
                 limits.ReplyLane.Add(TakeTurn);
                 return false;

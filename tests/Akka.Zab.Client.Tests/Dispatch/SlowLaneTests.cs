@@ -66,13 +66,14 @@ public class SlowLaneTests
     {
         var time = new FakeTimeProvider();
         var (lane, connections) = (new SlowLane("manual", maxThreads: 0) { Time = time }, new long[1000]);
-        int Bypassing(int count) => Enumerable.Range(0, count).Count(i => lane.MayBypass(ref connections[i]));
+        int Bypassing(int count, int bytes = 64 << 10) =>
+            Enumerable.Range(0, count).Count(i => lane.MayBypass(bytes, ref connections[i]));
 
         Assert.Equal([16, 16, 16, 0], [Bypassing(16), Bypassing(16), Bypassing(1000), Bypassing(1)]);
         time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.Equal(0, Bypassing(1));
         time.Advance(TimeSpan.FromMilliseconds(100));
-        Assert.Equal(1, Bypassing(1));
+        Assert.Equal(1, Bypassing(1000, bytes: 600_000));
     }
 
     [Fact]
