@@ -29,6 +29,7 @@ internal sealed class FleetRows(Part part, string prefix, string title)
         .. part == Part.Fleet ? [RowOf("heap", "live heap per connected session, KiB")] : Array.Empty<Row>(),
         RowOf("growth", "growth of a new server's resident memory per connected session, KiB"),
         RowOf("resident", "resident memory of a warm server with the fleet, MiB"),
+        RowOf("anonymous", "the same without mapped files, MiB"),
         RowOf("fan-ms", "all are notified of a change and read it, ms"),
         RowOf("herd-ms", "a herd is notified and lists all members, ms"),
         .. Bystander.Results.Select(result => RowOf($"herd-{result.Name}", $"during the herd: {result.What}")),
@@ -86,6 +87,8 @@ internal sealed class FleetRows(Part part, string prefix, string title)
         using var fleet = new Fleet(bench, Sessions(bench));
         bench.Add($"{prefix}-join", await Bystander.DuringAsync(bench, fleet.JoinAsync));
         Add(bench, "resident", bench.Ensemble.Shape.Ids.Average(id => Resident(bench, id)) / (1 << 20));
+        var anonymous = bench.Ensemble.Shape.Ids.Average(id => bench.Ensemble.Memory(id, "RssAnon"));
+        Add(bench, "anonymous", anonymous / (1 << 20));
         for (var i = 0; i < Repeats && Wants(bench, "fan"); i++)
             bench.Add($"{prefix}-fan", await fleet.RunAsync("fan"));
         for (var i = 0; i < Repeats && Wants(bench, "lists"); i++)

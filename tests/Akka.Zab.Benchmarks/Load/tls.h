@@ -2,6 +2,8 @@
  * certificate is not verified. */
 #include <errno.h>
 #include <openssl/ssl.h>
+#include <stdlib.h>
+#include <string.h>
 
 static int tls_trust(X509_STORE_CTX *chain, void *argument) { return 1; }
 
@@ -13,6 +15,12 @@ static SSL *tls_new(int fd, const char *pem) {
         SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
         SSL_CTX_set_read_ahead(context, 1);
         SSL_CTX_set_cert_verify_callback(context, tls_trust, NULL);
+        /* The key exchange dominates a handshake's cost, and its default differs between machines. */
+        const char *group = getenv("TLS_GROUP") ?: "P-384";
+        char groups[64];
+        /* The curve of the certificates must be offered too. */
+        snprintf(groups, sizeof groups, strcmp(group, "P-256") ? "%s:P-256" : "%s", group);
+        if (SSL_CTX_set1_groups_list(context, groups) != 1) return NULL;
         if (SSL_CTX_use_certificate_chain_file(context, pem) != 1
             || SSL_CTX_use_PrivateKey_file(context, pem, SSL_FILETYPE_PEM) != 1) return NULL;
     }

@@ -132,7 +132,7 @@ static void handshake(session_t *s) {
         if (error) { disconnect(s); return; }
         s->state = HANDSHAKE;
         epoll_ctl(epoll, EPOLL_CTL_MOD, s->fd, &(struct epoll_event){EPOLLIN, {s}});
-        if (certificate && !(s->tls = tls_new(s->fd, certificate))) die("cannot load the certificate", errno);
+        if (certificate && !(s->tls = tls_new(s->fd, certificate))) die("bad certificate or TLS_GROUP", errno);
     }
     if (s->tls && tls_result(s->tls, SSL_connect(s->tls)) < 0) {
         if (errno != EAGAIN) disconnect(s);
