@@ -47,9 +47,7 @@ internal class HandshakeStream(Stream input, Stream output) : Stream
     }
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _lane is null || buffer.IsEmpty
-            ? input.ReadAsync(buffer, cancellationToken)
-            : ReadInTurnAsync(_lane, buffer, cancellationToken);
+        _lane is null ? input.ReadAsync(buffer, cancellationToken) : ReadInTurnAsync(_lane, buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         output.WriteAsync(buffer, cancellationToken);
@@ -78,10 +76,12 @@ internal class HandshakeStream(Stream input, Stream output) : Stream
 
     private async ValueTask<int> ReadInTurnAsync(SlowLane lane, Memory<byte> buffer, CancellationToken token)
     {
-        var length = await input.ReadAsync(buffer, token).ConfigureAwait(false);
-        // The first read is part of the turn that started the handshake.
-        if (_hasRead) await lane.Enter();
-        _hasRead = true;
-        return length;
+        var reading = input.ReadAsync(buffer, token).AsTask();
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The first read is part of the turn that started the handshake. A failure takes a turn too: it unwinds through
+        // many exceptions, and in a storm hundreds of clients give up at once.
+        if (!reading.IsCompletedSuccessfully || (_hasRead && !buffer.IsEmpty)) await lane.Enter();
+        _hasRead |= !buffer.IsEmpty;
+        return await reading.ConfigureAwait(false);
     }
 }

@@ -48,6 +48,22 @@ public class SlowLaneTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task A_handshake_whose_connection_is_reset_ends_on_the_lane(int readBytes)
+    {
+        var lane = new SlowLane("manual", maxThreads: 0);
+        var input = new MemoryStream([22]);
+        var stream = new HandshakeStream(input, Stream.Null);
+        var running = stream.RunAsync(lane, () => stream.ReadAsync(new byte[readBytes]).AsTask(), default);
+        input.Close();
+
+        Assert.Equal((true, true), (lane.RunNext(), lane.RunNext()));
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => running);
+    }
+
     [Fact]
     public void A_fault_outside_a_connection_is_not_swallowed_and_leaves_the_thread_as_it_was()
     {
