@@ -16,7 +16,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private const int MaxBypassBytes = 1 << 20;
 
     /// <summary>Up to this many steps of <see cref="EnterNewestFirst"/> run in order of arrival.</summary>
-    private const int ShortQueue = 64;
+    private const int ShortQueue = 16;
 
     private const int PeriodsPerSecond = 10;
 

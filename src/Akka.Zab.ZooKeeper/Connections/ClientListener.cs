@@ -44,7 +44,13 @@ internal sealed class ClientListener : IAsyncDisposable
 
     async Task AcceptAsync()
     {
-        while (await _socket.AcceptAsync().ConfigureAwait(false) is { } connection) _ = ServeAsync(connection);
+        while (await _socket.AcceptAsync().ConfigureAwait(false) is { } connection)
+        {
+            _ = ServeAsync(connection);
+            // With a full backlog every accept completes at once. The loop would keep its socket thread, and flood the
+            // thread pool, for long enough to delay heartbeats.
+            await Task.Yield();
+        }
     }
 
     async Task ServeAsync(ConnectionContext connection)

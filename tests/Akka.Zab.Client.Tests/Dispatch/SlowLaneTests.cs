@@ -8,7 +8,7 @@ public class SlowLaneTests
 {
     [Theory]
     [InlineData(1, "old")]
-    [InlineData(64, "new")]
+    [InlineData(16, "new")]
     public void Begun_and_abandoned_work_runs_in_order_and_then_the_newest_of_a_long_queue(int older, string next)
     {
         var (lane, order) = (new SlowLane("manual", maxThreads: 0), new List<string>());

@@ -99,11 +99,11 @@ public class ExpensiveWorkTests : ConnectionTestKit
         var older = ConnectAsync();
         await WhenQueuedAsync(1);
         // Only a long queue serves its newest first.
-        for (var i = 1; i < 64; i++) _lane.EnterNewestFirst(default).OnCompleted(() => { });
+        for (var i = 1; i < 16; i++) _lane.EnterNewestFirst(default).OnCompleted(() => { });
         var newer = ConnectAsync();
 
         await AwaitConditionAsync(
-            () => Task.Run(() => (_lane.Count > 64 && !_lane.RunNext()) || Registry.HasMessages));
+            () => Task.Run(() => (_lane.Count > 16 && !_lane.RunNext()) || Registry.HasMessages));
 
         await using var admitted = await newer.WaitAsync(TestClient.Patience);
         Assert.False(older.IsCompleted);
