@@ -67,7 +67,7 @@ internal sealed class DiagnosisCheck(IReadOnlyList<ServerProcess> servers, Clien
     }
 
     /// <summary>A server that the Akka cluster removed during a fault is really down for a moment, later on.</summary>
-    bool HasRestarted(int id) => servers[id - 1].HasLogged("restarts its actor system");
+    bool HasRestarted(int id) => servers[id - 1].HasLogged("restarts its actor system", TimeSpan.FromSeconds(30));
 
     static async Task<ServerState[]> AskAsync(ServerProcess server) =>
         ServerStateText.Parse(await server.AskAsync("diag"));

@@ -191,7 +191,8 @@ internal sealed class ServerProcess(
     /// <summary>Describes a flood of lines in its log; null if there is none.</summary>
     public string? FindLogFlood() => LogFlood.Find(File.ReadAllText(Log));
 
-    public bool HasLogged(string text) => File.ReadAllText(Log).Contains(text, StringComparison.Ordinal);
+    public bool HasLogged(string text, TimeSpan within) =>
+        TextLog.Contains(File.ReadAllText(Log), text, DateTime.UtcNow - within);
 
     /// <summary>The end of its log.</summary>
     public string Tail() => File.Exists(Log) ? string.Join('\n', File.ReadLines(Log).TakeLast(15)) : "";

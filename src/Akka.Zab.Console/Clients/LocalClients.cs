@@ -62,12 +62,16 @@ internal sealed class LocalClients(PortContext context)
         }
     }
 
+    /// <summary>Returns the requests of each connection so far; null if the member does not respond.</summary>
+    public async Task<Dictionary<int, long>?> CountRequestsAsync() =>
+        (await ReadAsync(FourLetterWord.Srvr).ConfigureAwait(false))?.Counts();
+
     async Task<ServerClients?> ReportAsync()
     {
         if (_rates is not { } rates || NowMs - rates.AtMs > RequestRates.MaxIntervalMs)
         {
-            if (await ReadAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } first) return null;
-            _rates = rates = RequestRates.First(NowMs, first.Counts());
+            if (await CountRequestsAsync().ConfigureAwait(false) is not { } first) return null;
+            _rates = rates = RequestRates.First(NowMs, first);
         }
         if (rates.PerSecond.Count == 0 && rates.AtMs + RequestRates.MinIntervalMs - NowMs is > 0 and var waitMs)
             await Task.Delay((int)waitMs).ConfigureAwait(false);

@@ -45,7 +45,7 @@ internal sealed class LocalHealth(
     public ServerState Describe(PeerStatus peer)
     {
         _events = peer.Events;
-        var ((storage, delay), pause) = (Storage(peer), LastPause);
+        var ((storage, delay), pause) = (Storage(peer).Classify(), LastPause);
         var learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]);
         return new ServerState(peer.ServerId, peer.Ensemble)
         {
@@ -96,22 +96,16 @@ internal sealed class LocalHealth(
         }.Warnings(Time.GetUtcNow()).Concat(_limits);
     }
 
-    private (StorageFault, TimeSpan) Storage(PeerStatus peer)
+    private StorageCondition Storage(PeerStatus peer) => new()
     {
-        // Just after a pause, the journal and its lock only look overdue.
-        var hasRun = pauses.WithoutPauses(JournalHealth.StallLimit) == JournalHealth.StallLimit;
-        var stalled = hasRun && peer.JournalWaitsFor >= JournalHealth.StallLimit ? peer.JournalWaitsFor : default;
-        if (hasRun && settings.History.IsOnlyWriter?.Invoke() == false)
-            return (StorageFault.DatabaseUnreachable, stalled);
-        if (_isDiskFull && !(settings.Journal.IsPostgres && stalled > TimeSpan.Zero))
-            return (StorageFault.DiskFull, stalled);
-        // A server that catches up may write a large snapshot, but that does not take forever.
-        if (stalled > TimeSpan.Zero && (peer.JournalStalledFor is not null || stalled > settings.Peer.SyncTimeout))
-            return (StorageFault.Stalled, stalled);
-        return _slowness is { } slow && Time.GetElapsedTime(slow.At) < SlownessLifetime
-            ? (StorageFault.Slow, slow.Took)
-            : default;
-    }
+        WasPaused = pauses.WithoutPauses(JournalHealth.StallLimit) < JournalHealth.StallLimit,
+        Waiting = peer.JournalWaitsFor,
+        MayCatchUp = peer.JournalStalledFor is null && peer.JournalWaitsFor <= settings.Peer.SyncTimeout,
+        HasDatabase = settings.Journal.IsPostgres,
+        IsLockOverdue = settings.History.IsOnlyWriter?.Invoke() == false,
+        IsDiskFull = _isDiskFull,
+        SlowWrite = _slowness is { } slow && Time.GetElapsedTime(slow.At) < SlownessLifetime ? slow.Took : null,
+    };
 
     private sealed record Slowness(TimeSpan Took, long At);
 }

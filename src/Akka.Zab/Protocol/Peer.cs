@@ -239,7 +239,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     {
         if (message is PeerTimer)
             Host.OnTimer();
-        Host.Repeater?.SetRunning(true);
+        Host.Repeater?.IsPeerRunning = true;
         try
         {
             role!.Receive(message);
@@ -251,7 +251,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             Context.Parent.Tell(new HistoryFailed(conflict.Explain(world.DataFolder), IsPermanent: true), Self);
             Context.Stop(Self);
         }
-        Host.Repeater?.SetRunning(false);
+        Host.Repeater?.IsPeerRunning = false;
     }
 
     private void BeginRole(PeerRole next, TimeSpan silence = default)

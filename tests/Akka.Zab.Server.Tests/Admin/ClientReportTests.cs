@@ -21,9 +21,12 @@ public sealed class ClientReportTests
         var (clients, session) = (new LocalClients(server.Pages), zab.SessionId);
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
 
-        // Only a few of the port's reads per second reach the session's actor, so this rate needs the direct ones.
+        // Only a few of the port's reads reach the session's actor, so this count needs the direct ones.
+        for (var i = 0; i < 100; i++) await zab.ExistsAsync("/");
+        Assert.InRange(Assert.Single((await clients.CountRequestsAsync())!).Value, 100, 110);
+
         ServerClients? report = null;
-        while (report is not { Clients: [{ Rate: > 50 }] })
+        while (report is not { Clients: [{ Rate: > 0 }] })
         {
             var pending = clients.AnswerAsync(new GetClients(1));
             while (!pending.IsCompleted) await zab.ExistsAsync("/");

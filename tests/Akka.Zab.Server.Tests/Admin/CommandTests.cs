@@ -74,7 +74,8 @@ public class CommandTests
     [Fact]
     public async Task Statistics_count_failed_logins_and_connections_without_a_certificate()
     {
-        await using var server = await AdminServer.StartAsync();
+        await using var server = await AdminServer.StartAsync("akka.zab.log.slow-fsync = 1h");
+        server.Pages.Member.Metrics.SlowFsyncs.Add(7);
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
         await Assert.ThrowsAsync<AuthFailedException>(() => zab.AddAuthAsync("rhyme", "open sesame"u8.ToArray()));
 
@@ -83,7 +84,7 @@ public class CommandTests
         Assert.Equal(1, (int)stats["auth_failed_count"]!);
         Assert.True((int)stats["non_mtlslocal_conn_count"]! >= 1);
         Assert.Equal(0, (int)stats["non_mtlsremote_conn_count"]!);
-        Assert.True(stats["fsync_threshold_exceed_count"]!.GetValue<long>() >= 0);
+        Assert.Equal(7, (int)stats["fsync_threshold_exceed_count"]!);
     }
 
     [Fact]

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Akka.Cluster;
 using Akka.Hosting;
 using Akka.Remote;
 using Akka.Zab.Hosting;
+using Akka.Zab.Server.Tests.Dependents;
 using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -11,6 +13,8 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class CrashPairTests
 {
+    const string LongestGap = "ZAB_CRASH_GAPS";
+
     const string Settings = """
         akka.zab.system-name = orders
         akka.coordinated-shutdown.run-by-actor-system-terminate = off
@@ -34,14 +38,26 @@ public sealed class CrashPairTests
             Assert.Equal(1, survivors[0].CountLines("[2] unreachable of [4] members"));
         }));
 
-    /// <summary>Gaps are in unscaled seconds, and negative if the server crashes first.</summary>
+    /// <summary>An accusation would restart <c>stable-after</c>, and a late decision downs all nodes.</summary>
     [Fact]
+    public async Task A_server_that_crashes_while_a_node_is_unreachable_does_not_delay_the_decision() =>
+        Assert.True(await SurvivesAsync(async (survivors, node, server) =>
+        {
+            var crashed = node.Node.SelfAddress;
+            await node.System.Terminate();
+            await HostedApplication.UntilAsync(() => survivors.All(
+                survivor => survivor.Node.State.Unreachable.Any(member => member.Address.Equals(crashed))));
+            await server.System.Terminate();
+            await survivors[0].LogsAsync("SBR took decision");
+            Assert.Equal(1, survivors[0].CountLines("[1] unreachable of [4] members"));
+        }));
+
+    /// <summary>Gaps are in unscaled seconds, and negative if the server crashes first.</summary>
+    [OptInFact(LongestGap)]
     public async Task The_healthy_nodes_survive_whatever_the_gap()
     {
-        // The default is in the window in which Akka alone downs all nodes.
-        IEnumerable<int> gaps = int.TryParse(Environment.GetEnvironmentVariable("ZAB_CRASH_GAPS"), out var longest)
-            ? Enumerable.Range(-longest, (2 * longest) + 1)
-            : [18];
+        var longest = int.Parse(Environment.GetEnvironmentVariable(LongestGap)!, CultureInfo.InvariantCulture);
+        var gaps = Enumerable.Range(-longest, (2 * longest) + 1);
         var fatal = new ConcurrentBag<int>();
         await Parallel.ForEachAsync(gaps, new ParallelOptions { MaxDegreeOfParallelism = 9 }, TryAsync);
         Assert.Empty(fatal);

@@ -1,30 +1,27 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Akka.Zab.Testing;
 
 /// <summary>
-/// Finds a flood in a server's text log: entries that differ only in numbers, more often than twice a second for a
+/// Finds a flood in a server's text log: entries that differ only in numbers, nearly every second for a
 /// minute. The bound is a rate by the log's own timestamps, so a slow machine only moves further away from it.
 /// </summary>
 public static partial class LogFlood
 {
-    public const int MaxPerMinute = 150;
+    public const int MaxPerMinute = 50;
 
     /// <summary>Describes the first flood; null if there is none.</summary>
     public static string? Find(string log)
     {
         var recent = new Dictionary<string, Queue<DateTime>>();
-        foreach (Match entry in Entry().Matches(log))
+        foreach (var (at, text) in TextLog.Entries(log))
         {
-            var text = entry.Groups["text"].Value;
             if (OnePerEvent().IsMatch(text)) continue;
-            var at = DateTime.Parse(entry.Groups["time"].Value, CultureInfo.InvariantCulture);
             var shape = Number().Replace(text, "#");
             if (!recent.TryGetValue(shape, out var times)) recent[shape] = times = [];
             times.Enqueue(at);
             while (at - times.Peek() > TimeSpan.FromMinutes(1)) times.Dequeue();
-            if (times.Count > MaxPerMinute) return $"Over {MaxPerMinute} log entries in a minute are like: {entry}";
+            if (times.Count > MaxPerMinute) return $"Over {MaxPerMinute} log entries in a minute are like: {text}";
         }
         return null;
     }
@@ -35,9 +32,6 @@ public static partial class LogFlood
         foreach (var log in logs)
             if (Find(log) is { } flood) throw new InvalidOperationException(flood);
     }
-
-    [GeneratedRegex(@"^\[(INFO|WARNING|ERROR)\]\[(?<time>[\d/]+ [\d:.]+)Z\](?<text>.*)", RegexOptions.Multiline)]
-    private static partial Regex Entry();
 
     [GeneratedRegex(@"\]\[audit\b|[Ss]ession 0x.* has expired")]
     private static partial Regex OnePerEvent();

@@ -19,7 +19,7 @@ public class HeartbeatRepeaterTests : ActorTest
                 if (hasThreads) probe();
             });
         repeater.Set([(TestActor, new Heartbeat(1, 0, 400, 400, 400, Hears: true))], TimeSpan.Zero);
-        repeater.SetRunning(isRunning);
+        repeater.IsPeerRunning = isRunning;
 
         for (var i = 0; i < 50; i++) time.Advance(TimeSpan.FromMilliseconds(100));
 

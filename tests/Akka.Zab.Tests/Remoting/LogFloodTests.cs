@@ -14,7 +14,18 @@ public sealed class LogFloodTests
         Assert.Equal(isFlood, LogFlood.Find(string.Join('\n', entries)) is not null);
     }
 
-    [Fact]
-    public void A_long_run_is_no_flood() => Assert.Null(LogFlood.Find(string.Join(
-        '\n', Enumerable.Range(0, 600).Select(i => $"[INFO][01/31/2026 08:{i / 60:00}:{i % 60:00}.000Z] retrying"))));
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_line_every_second_is_a_flood(int seconds, bool isFlood) =>
+        Assert.Equal(isFlood, LogFlood.Find(TenMinutes(seconds)) is not null);
+
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public void A_search_can_leave_out_old_entries(int minute, bool isFound) =>
+        Assert.Equal(isFound, TextLog.Contains(TenMinutes(1), "retrying", new DateTime(2026, 1, 31, 8, minute, 0)));
+
+    private static string TenMinutes(int seconds) => string.Join('\n', Enumerable.Range(0, 600)
+        .Where(i => i % seconds == 0).Select(i => $"[INFO][01/31/2026 08:{i / 60:00}:{i % 60:00}.000Z] retrying"));
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.TestKit;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
@@ -212,6 +213,22 @@ public class LocalRegistryTests : RegistryTestKit
     {
         Registry.Tell(new ServingChanged(ServerRole.Looking, 0, 0, false) { ReadOnly = true }, Peer);
         ExpectMsg<ServingChanged>();
+    }
+
+    [Fact]
+    public void A_clients_path_cannot_forge_a_log_line()
+    {
+        var log = CreateTestProbe();
+        Sys.EventStream.SetLogLevel(LogLevel.DebugLevel);
+        Start(local: true);
+        Serve();
+        Sys.EventStream.Subscribe(log, typeof(Debug));
+
+        var sink = new ActorSink(CreateTestProbe(), ActorRefs.Nobody);
+        Registry.Tell(new AttachClient(new Connect(0, [], 5000, 0), sink, "a\n[ERROR]\u2028b"));
+
+        var line = log.FishForMessage<Debug>(entry => $"{entry.Message}".Contains("asks for session"));
+        Assert.StartsWith("Client a[ERROR]b asks", $"{line.Message}", StringComparison.Ordinal);
     }
 
     private TestProbe Attach(long session = 0, byte[]? secret = null, int timeoutMs = 5000, bool readOnlyAllowed = false)

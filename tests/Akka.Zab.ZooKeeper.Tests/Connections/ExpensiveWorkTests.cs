@@ -119,6 +119,21 @@ public class ExpensiveWorkTests : ConnectionTestKit
     }
 
     [Fact]
+    public async Task A_handshake_on_the_remoting_port_waits_for_its_lane()
+    {
+        var settings = TlsSettings.Read("certificate.path = unread.p12", Sys.Settings);
+        var tls = new Tls(settings, NoLogger.Instance) { Handshakes = _lane };
+        using var abandon = new CancellationTokenSource();
+
+        var accepting = tls.AcceptAsync(new MemoryStream([22]), "peer", abandon.Token);
+
+        Assert.Equal(1, _lane.Count);
+        await abandon.CancelAsync();
+        _lane.RunNext();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => accepting);
+    }
+
+    [Fact]
     public async Task A_connection_waits_in_the_backlog_while_too_many_handshakes_are_queued()
     {
         using var listener = new GuardedListener(new IPEndPoint(IPAddress.Loopback, 0), _ => true, _ => { })

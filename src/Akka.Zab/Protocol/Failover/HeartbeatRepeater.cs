@@ -43,8 +43,8 @@ internal sealed class HeartbeatRepeater : IDisposable
 
     private sealed record Repetition((IActorRef To, IServerMessage Message)[] Messages, long SetAt);
 
-    /// <summary>Records whether the peer is handling a message, and so has a thread.</summary>
-    public void SetRunning(bool isRunning) => isPeerRunning = isRunning;
+    /// <summary>True while the peer is handling a message, and so has a thread.</summary>
+    public bool IsPeerRunning { get => isPeerRunning; set => isPeerRunning = value; }
 
     /// <summary>Sets what to send if the peer misses its checks. The peer calls it at each of them.</summary>
     /// <param name="messages">Messages that may be lost, repeated and reordered.</param>
@@ -85,7 +85,7 @@ internal sealed class HeartbeatRepeater : IDisposable
     // An idle peer also misses its checks while another actor keeps the scheduler's thread, so a probe decides.
     private bool IsStarved()
     {
-        if (isPeerRunning)
+        if (IsPeerRunning)
             return false;
         if (isProbePending)
             return time.GetElapsedTime(probedAt) >= starvedAfter;

@@ -1,0 +1,65 @@
+using Akka.Zab.Health;
+using Akka.Zab.Hosting;
+using Akka.Zab.Metrics;
+using Akka.Zab.Protocol;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Akka.Zab.Tests.Health;
+
+public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer>
+{
+    private readonly Zab _member = Zab.Get(server.System);
+
+    [Theory]
+    [InlineData("", 1, "None", 0)]
+    [InlineData("", 2, "Stalled", 2)]
+    [InlineData("paused lock", 9, "None", 0)]
+    [InlineData("catching-up", 9, "None", 0)]
+    [InlineData("database lock full", 9, "DatabaseUnreachable", 9)]
+    [InlineData("full slow", 9, "DiskFull", 9)]
+    [InlineData("full paused", 9, "DiskFull", 0)]
+    [InlineData("database full", 0, "DiskFull", 0)]
+    [InlineData("database full", 9, "Stalled", 9)]
+    [InlineData("slow", 0, "Slow", 1)]
+    [InlineData("slow", 9, "Stalled", 9)]
+    public void The_most_specific_storage_fault_is_reported(string observed, int waiting, string fault, int delay)
+    {
+        var condition = new StorageCondition
+        {
+            WasPaused = observed.Contains("paused"),
+            Waiting = TimeSpan.FromSeconds(waiting),
+            MayCatchUp = observed.Contains("catching-up"),
+            HasDatabase = observed.Contains("database"),
+            IsLockOverdue = observed.Contains("lock"),
+            IsDiskFull = observed.Contains("full"),
+            SlowWrite = observed.Contains("slow") ? TimeSpan.FromSeconds(1) : null,
+        };
+
+        Assert.Equal((Enum.Parse<StorageFault>(fault), TimeSpan.FromSeconds(delay)), condition.Classify());
+    }
+
+    [Fact]
+    public void A_pause_of_the_process_is_not_blamed_on_the_journal()
+    {
+        var (time, wait) = (new FakeTimeProvider(), TimeSpan.FromSeconds(5));
+        using var pauses = new PauseMonitor(time);
+        var health = new LocalHealth(server.System, _member.Settings, _member.Archives, pauses);
+        var peer = new PeerStatus(1, ServerRole.Leading, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, Serving: true)
+        {
+            JournalWaitsFor = wait,
+            JournalStalledFor = wait,
+        };
+        Assert.Equal(StorageFault.Stalled, health.Describe(peer).Storage);
+
+        time.Advance(wait);
+
+        Assert.Equal(StorageFault.None, health.Describe(peer).Storage);
+    }
+
+    [Fact]
+    public void The_journal_knows_of_pauses_and_reports_its_slowness()
+    {
+        Assert.Same(_member.Health.Pauses, _member.Settings.History.Pauses);
+        Assert.Same(_member.Health.Local, _member.Settings.History.OnSlowness?.Target);
+    }
+}

@@ -1,0 +1,21 @@
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Tests.Protocol;
+
+public sealed class RefusingLeaderTests : LeaderTest
+{
+    /// <summary>Released learners recognize a refusal only by this text.</summary>
+    [Theory]
+    [InlineData(4, ProtocolVersion.Current, 0)]
+    [InlineData(1, 0, 0)]
+    [InlineData(1, ProtocolVersion.Current, 8)]
+    public void Each_refusal_names_the_learner(int server, int version, long ensemble)
+    {
+        Reconfigurable = ensemble != 0;
+        Elect();
+
+        From(1, new FollowerInfo(9, 1, version, server, MemberRole.Participant, 0) { EnsembleId = ensemble });
+
+        Assert.Contains($"server {server} ", Assert.Single(Told(1).OfType<LinkBroken>()).Reason);
+    }
+}
