@@ -63,7 +63,8 @@ public sealed class Zab : IExtension
                 History = Settings.History with { Pauses = Health.Pauses, OnSlowness = Health.Local.OnSlowness },
             };
             var supervisor = system.SystemActorOf(
-                ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors), ZabSupervisor.Name);
+                ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors, Health.StateText),
+                ZabSupervisor.Name);
             folder.JournalLock?.Lost.PipeTo(supervisor, success: static reason => new HistoryFailed(reason));
             system.SystemActorOf(DataFolderHolder.Props(folder), DataFolderHolder.Name);
         }

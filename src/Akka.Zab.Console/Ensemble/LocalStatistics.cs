@@ -1,6 +1,5 @@
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
-using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Words;
 
@@ -9,10 +8,7 @@ namespace Akka.Zab.Pages.Ensemble;
 /// <summary>This server's own statistics, for its console and for those of the other servers.</summary>
 internal sealed class LocalStatistics(PortContext context)
 {
-    static readonly TimeSpan _diskInterval = TimeSpan.FromSeconds(30);
-
     ServerWarning[] _warnings = [];
-    (long Used, long Size, DateTimeOffset At) _disk;
 
     /// <summary>The p99 request latency of the last interval, in milliseconds; null if there were no requests.</summary>
     public double? P99 { get; private set; }
@@ -29,7 +25,6 @@ internal sealed class LocalStatistics(PortContext context)
         var latency = context.Metrics.TakeLatest("readlatency", "updatelatency");
         (P99, P50) = (Quantiles.Read(latency, 0.99), Quantiles.Read(latency, 0.5));
         Flush = Quantiles.Read(context.Metrics.TakeLatest("fsynctime"), 0.99);
-        if (DateTimeOffset.UtcNow - _disk.At > _diskInterval) _disk = MeasureDisk(context.Member.Settings.DataFolder);
         _warnings = [.. context.Member.Health.Local.Warnings()];
     }
 
@@ -37,7 +32,7 @@ internal sealed class LocalStatistics(PortContext context)
     public async Task<(ServerStatistics Report, ServerSnapshot Server)?> ReportAsync()
     {
         if (await context.Port.Clients.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } server) return null;
-        var peer = server.Peer;
+        var (peer, disk) = (server.Peer, context.Member.Health.Local.DataDisk);
         return (new ServerStatistics(
             peer.ServerId, peer.Role, peer.Leader, peer.Epoch, peer.Serving, server.Replica.LastApplied, server.Sessions.Connected,
             server.Traffic.Received)
@@ -46,8 +41,8 @@ internal sealed class LocalStatistics(PortContext context)
             LatencyP50 = Microseconds(P50),
             Memory = Environment.WorkingSet,
             MemoryLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            Disk = _disk.Used,
-            DiskSize = _disk.Size,
+            Disk = disk is null ? 0 : disk.Size - disk.Free,
+            DiskSize = disk?.Size ?? 0,
             LeadsForMs = (long)peer.LeadsFor.TotalMilliseconds,
             JournalStalledForMs = (long)(peer.JournalStalledFor?.TotalMilliseconds ?? 0),
             Lags = peer.Lags,
@@ -56,8 +51,4 @@ internal sealed class LocalStatistics(PortContext context)
     }
 
     static long Microseconds(double? milliseconds) => milliseconds is { } value ? (long)(value * 1000) : -1;
-
-    static (long, long, DateTimeOffset) MeasureDisk(string folder) => DiskSpace.Of(folder) is var (free, size)
-        ? (size - free, size, DateTimeOffset.UtcNow)
-        : (0, 0, DateTimeOffset.UtcNow);
 }

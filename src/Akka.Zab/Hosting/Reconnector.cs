@@ -12,7 +12,7 @@ namespace Akka.Zab.Hosting;
 /// <remarks>
 /// Connections that reply are kept, because an application may share them. Any running actor system replies to the probe, with or
 /// without a member. Whatever its own role, this server also probes those that are looking for a leader: see
-/// <see cref="UnansweredProbes"/>. A slow server gets more time: see <see cref="ResetBackoff"/>.
+/// <see cref="OneWayLinkDetector"/>. A slow server gets more time: see <see cref="ResetBackoff"/>.
 /// </remarks>
 internal sealed class Reconnector : UntypedActor, IWithTimers
 {
@@ -28,7 +28,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
     private readonly IActorRef _peer;
     private readonly Func<IReadOnlyDictionary<Address, ICanTell>> _others;
     private readonly Func<Address, bool> _reconnect;
-    private readonly UnansweredProbes _voters;
+    private readonly OneWayLinkDetector _voters;
     private readonly ResetBackoff _backoff;
     private readonly TimeProvider _time;
     private Dictionary<Address, ICanTell> _silent = [];
@@ -44,7 +44,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
         TimeProvider time)
     {
         (_peer, _others, _reconnect, _time) = (peer, others, reconnect, time);
-        (_voters, _backoff) = (new UnansweredProbes(time), new ResetBackoff(time));
+        (_voters, _backoff) = (new OneWayLinkDetector(time), new ResetBackoff(time));
     }
 
     /// <inheritdoc/>

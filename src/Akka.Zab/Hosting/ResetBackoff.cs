@@ -10,7 +10,7 @@ internal sealed class ResetBackoff(TimeProvider time)
 {
     private const int RoundTrips = 4;
 
-    private static readonly TimeSpan Shortest = 2 * UnansweredProbes.Timeout;
+    private static readonly TimeSpan Shortest = 2 * OneWayLinkDetector.Timeout;
 
     // Outlasts the default timeouts of the TLS handshake, Akka.Remote's handshake and the authentication together.
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);

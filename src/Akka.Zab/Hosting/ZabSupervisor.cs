@@ -35,13 +35,14 @@ internal sealed class ZabSupervisor : UntypedActor
     private readonly MemberMetrics _metrics;
     private readonly MemberArchives _archives;
     private readonly SlowLog _slowLog;
+    private readonly Func<PeerStatus, string> _describe;
     private IActorRef _reconnector = ActorRefs.Nobody;
     private IActorRef _healthProbe = ActorRefs.Nobody;
     private string? _failure;
 
     public ZabSupervisor(
         ZabSettings settings, MemberMetrics metrics, MemberArchives archives, SlowLog slowLog, MemberState state,
-        TaskCompletionSource<MemberActors> started)
+        TaskCompletionSource<MemberActors> started, Func<PeerStatus, string> describe)
     {
         _settings = settings;
         _state = state;
@@ -49,13 +50,14 @@ internal sealed class ZabSupervisor : UntypedActor
         _metrics = metrics;
         _archives = archives;
         _slowLog = slowLog;
+        _describe = describe;
         _directory = new PeerDirectory((ExtendedActorSystem)Context.System, settings);
     }
 
     public static Props Props(
         ZabSettings settings, MemberMetrics metrics, MemberArchives archives, SlowLog slowLog, MemberState state,
-        TaskCompletionSource<MemberActors> started) =>
-        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, archives, slowLog, state, started));
+        TaskCompletionSource<MemberActors> started, Func<PeerStatus, string> describe) =>
+        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, archives, slowLog, state, started, describe));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
@@ -119,7 +121,7 @@ internal sealed class ZabSupervisor : UntypedActor
         var clients = Start(
             ClientGateway.Props(sessions, Wiring.LongestRequest(_settings), logins), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
-        _healthProbe = Start(HealthProbeActor.Props(peer), PublicPaths.HealthProbe);
+        _healthProbe = Start(HealthProbeActor.Props(peer, _describe), PublicPaths.HealthProbe);
         var connections = new ConnectionReset(Context.System);
         _reconnector = Start(
             Reconnector.Props(peer, () => _directory.Others, server => connections.Reset([server]), time),

@@ -4,6 +4,18 @@ namespace Akka.Zab.Server.Tests.Admin;
 public sealed class ConsoleWarningTests
 {
     [Fact]
+    public async Task The_statistics_have_the_disk_that_the_monitor_has_measured()
+    {
+        await using var server = await AdminServer.StartAsync();
+        var statistics = new Pages.Ensemble.LocalStatistics(server.Pages);
+
+        var report = await Poll.ForAsync(
+            async () => (await statistics.ReportAsync())?.Report, one => one?.DiskSize > 0, TimeSpan.FromMinutes(1));
+
+        Assert.InRange(report!.Disk, 1, report.DiskSize - 1);
+    }
+
+    [Fact]
     public async Task The_first_page_shows_failing_backups_an_expiring_certificate_and_a_repair()
     {
         using var authority = new Authority();

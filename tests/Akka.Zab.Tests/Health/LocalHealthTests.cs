@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Zab.Health;
 using Akka.Zab.Hosting;
 using Akka.Zab.Metrics;
@@ -54,6 +55,19 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
         time.Advance(wait);
 
         Assert.Equal(StorageFault.None, health.Describe(peer).Storage);
+    }
+
+    [Fact]
+    public async Task A_diagnosis_is_reused_only_on_request_and_until_an_election()
+    {
+        var (health, actors) = (_member.Health, await _member.Actors);
+        var peer = await actors.Peer.Ask<PeerStatus>(new GetPeerStatus(), OneServer.Patience);
+        var first = await health.DiagnoseAsync(peer, mayReuse: true);
+
+        Assert.Same(first, await health.DiagnoseAsync(peer, mayReuse: true));
+        var second = await health.DiagnoseAsync(peer, mayReuse: false);
+        Assert.NotSame(first, second);
+        Assert.NotSame(second, await health.DiagnoseAsync(peer with { Serving = false }, mayReuse: true));
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class HealthProbeActorTests : ActorTest
             sender.Tell(status with { JournalStalledFor = _stalledFor });
             return AutoPilot.KeepRunning;
         }));
-        _healthProbe = Sys.ActorOf(HealthProbeActor.Props(peer));
+        _healthProbe = Sys.ActorOf(HealthProbeActor.Props(peer, status => $"leader {status.Leader}"));
     }
 
     [Fact]
@@ -56,6 +56,7 @@ public sealed class HealthProbeActorTests : ActorTest
         _healthProbe.Tell(new HealthProbe(0));
         var standing = ExpectMsg<HealthReport>();
         Assert.False(standing.InCluster || standing.SeesNode);
+        Assert.Equal("leader 2", standing.State);
         return standing.Serves;
     }
 }

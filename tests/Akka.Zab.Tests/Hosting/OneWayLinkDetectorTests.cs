@@ -4,14 +4,14 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Hosting;
 
-public class UnansweredProbesTests
+public class OneWayLinkDetectorTests
 {
     private static readonly Address Voter = new("akka.tcp", "zab", "host2", 4051);
 
     private readonly FakeTimeProvider _time = new();
-    private readonly UnansweredProbes _probes;
+    private readonly OneWayLinkDetector _probes;
 
-    public UnansweredProbesTests() => _probes = new UnansweredProbes(_time);
+    public OneWayLinkDetectorTests() => _probes = new OneWayLinkDetector(_time);
 
     [Fact]
     public void A_server_that_votes_and_answers_no_probe_is_overdue() => Assert.Equal(

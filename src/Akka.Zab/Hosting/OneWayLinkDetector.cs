@@ -6,7 +6,7 @@ namespace Akka.Zab.Hosting;
 /// Finds servers whose votes arrive while nothing reaches them. After a partition they have a new connection, but
 /// Akka.Remote keeps writing to the old one until TCP's next retransmission, which can be a minute away.
 /// </summary>
-internal sealed class UnansweredProbes(TimeProvider time)
+internal sealed class OneWayLinkDetector(TimeProvider time)
 {
     /// <summary>How long a server that keeps voting may leave a probe unanswered.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(600);

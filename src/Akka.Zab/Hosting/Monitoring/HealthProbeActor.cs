@@ -15,31 +15,32 @@ internal sealed class HealthProbeActor : ReceiveActor
         ((ExtendedActorSystem)Context.System).Provider is IClusterActorRefProvider ? Cluster.Cluster.Get(Context.System) : null;
 
     private Func<Cluster.Member, bool> _hears = static _ => true;
-    private Func<PeerStatus, string>? _describe;
     private bool _serving;
     private bool _withdrawn;
 
-    public HealthProbeActor(IActorRef peer)
+    public HealthProbeActor(IActorRef peer, Func<PeerStatus, string> describe)
     {
         // The braces keep a false result from meaning that the message was unhandled.
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
         Receive<Hearing>(hearing => _hears = hearing.Hears);
-        Receive<Describing>(describing => _describe = describing.Describe);
         Receive<HealthProbe>(asked =>
         {
             // A server whose journal is stalled cannot take the place of one that restarts.
-            var (report, describe) = (Describe(asked.Node), _describe);
+            var report = Describe(asked.Node);
             _ = JournalStall.AskStatusAsync(peer).PipeTo(Sender, Self, status => report with
             {
                 Serves = report.Serves && status?.JournalStalledFor is null,
-                State = status is null ? null : describe?.Invoke(status),
+                State = status is null ? null : describe(status),
             });
         });
     }
 
-    public static Props Props(IActorRef peer) => Actor.Props.Create(() => new HealthProbeActor(peer));
+    /// <param name="peer">This server's peer.</param>
+    /// <param name="describe">Returns this server's state, which each report includes. Any thread may call it.</param>
+    public static Props Props(IActorRef peer, Func<PeerStatus, string> describe) =>
+        Actor.Props.Create(() => new HealthProbeActor(peer, describe));
 
     /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>
@@ -91,9 +92,6 @@ internal sealed class HealthProbeActor : ReceiveActor
 
     /// <summary>From this process: report a node only while it answers this server's heartbeats.</summary>
     internal sealed record Hearing(Func<Cluster.Member, bool> Hears) : INoSerializationVerificationNeeded;
-
-    /// <summary>From this process: add this server's state to each report.</summary>
-    internal sealed record Describing(Func<PeerStatus, string> Describe) : INoSerializationVerificationNeeded;
 
     /// <summary>From this process: cancel the withdrawal.</summary>
     internal sealed record Stay;

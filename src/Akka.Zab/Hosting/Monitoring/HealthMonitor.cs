@@ -17,6 +17,7 @@ internal sealed class HealthMonitor
     private readonly ILoggingAdapter _log;
     private readonly bool _isInProcess;
     private volatile ServerProbes? _probes;
+    private volatile Diagnosed? _last;
 
     public HealthMonitor(ExtendedActorSystem system, ZabSettings settings, MemberArchives archives)
     {
@@ -37,6 +38,21 @@ internal sealed class HealthMonitor
     {
         var others = _probes is { } probes ? await probes.AskAsync(peer).ConfigureAwait(false) : [];
         return [Describe(peer), .. others];
+    }
+
+    /// <summary>Returns this server's state as it is sent to the others.</summary>
+    public string StateText(PeerStatus peer) => ServerStateText.Of(Describe(peer));
+
+    /// <summary>Surveys the ensemble, and returns the diagnosis.</summary>
+    /// <param name="peer">This server's status.</param>
+    /// <param name="mayReuse">True to accept the latest diagnosis, unless an election has outdated it.</param>
+    public async Task<Diagnosis> DiagnoseAsync(PeerStatus peer, bool mayReuse)
+    {
+        if (mayReuse && _last is { } last && (last.Epoch, last.Serving) == (peer.Epoch, peer.Serving))
+            return last.Diagnosis;
+        var diagnosis = Diagnosis.Of(await SurveyAsync(peer).ConfigureAwait(false));
+        _last = new Diagnosed(diagnosis, peer.Epoch, peer.Serving);
+        return diagnosis;
     }
 
     /// <summary>Logs the diagnosis until the member stops.</summary>
@@ -86,7 +102,6 @@ internal sealed class HealthMonitor
     {
         _probes = new ServerProbes(_system, actors.Directory!, Pauses);
         _system.SystemActorOf(_probes.ListenerProps, "zab-contacts");
-        actors.HealthProbe.Tell(new HealthProbeActor.Describing(peer => ServerStateText.Of(Describe(peer))));
         var warnings = new LimitedLog(_log, TimeProvider.System);
         var findings = new DiagnosisLog(warnings);
         PauseMonitor.Pause? logged = null;
@@ -99,7 +114,7 @@ internal sealed class HealthMonitor
             if (Local.LastPause is { } pause && pause != logged) warnings.Warn("pause", Explain(logged = pause));
             if (await JournalStall.AskStatusAsync(actors.Peer).ConfigureAwait(false) is not { } peer)
                 return AlertInterval;
-            var diagnosis = Diagnosis.Of(await SurveyAsync(peer).ConfigureAwait(false));
+            var diagnosis = await DiagnoseAsync(peer, mayReuse: false).ConfigureAwait(false);
             findings.Update(diagnosis, Pauses.Awake);
             await ReadLimitsAsync(actors.Replica).ConfigureAwait(false);
             var isWell = diagnosis.CanWrite == true && !diagnosis.Findings.Any(static one => one.ConcernsQuorum);
@@ -128,4 +143,6 @@ internal sealed class HealthMonitor
         $"This process was paused for {Display.Duration(pause.Length)}" + (pause.InGc > pause.Length / 2
             ? ", mostly by the garbage collector. Check its memory limit, and whether the machine swaps."
             : ". Check for a frozen VM or container, a CPU limit, swapping or a debugger.");
+
+    private sealed record Diagnosed(Diagnosis Diagnosis, int Epoch, bool Serving);
 }

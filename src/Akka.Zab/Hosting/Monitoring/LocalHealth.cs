@@ -23,6 +23,9 @@ internal sealed class LocalHealth(
 
     public PauseMonitor.Pause? LastPause => NotablePause.Last(pauses.Latest(), _events, Time);
 
+    /// <summary>The disk of the data folder, as last measured; null if that is unknown.</summary>
+    public DiskSpace? DataDisk { get; private set; }
+
     /// <summary>Records how long the journal's writes take while they are slow; zero when that is over.</summary>
     public void OnSlowness(TimeSpan took) => _slowness = took > TimeSpan.Zero ? new(took, Time.GetTimestamp()) : null;
 
@@ -37,7 +40,9 @@ internal sealed class LocalHealth(
         {
             const long Full = 256 << 10;
             var folder = Path.GetDirectoryName(DatabaseFiles.NamedFile(settings.Journal)) ?? settings.DataFolder;
-            _isDiskFull = DiskSpace.Of(folder)?.Free < Full;
+            var journalDisk = DiskSpace.Of(folder);
+            _isDiskFull = journalDisk?.Free < Full;
+            DataDisk = folder == settings.DataFolder ? journalDisk : DiskSpace.Of(settings.DataFolder);
             _damagedFiles = StorageRepair.LastSetAside(settings);
         });
     }
