@@ -53,7 +53,7 @@ internal sealed record ClientView(
     {
         var names = new Dictionary<long, string>();
         foreach (var one in (locks?.Queues ?? []).SelectMany(static queue => queue.Holders.Concat(queue.Waiting)))
-            if (!one.Client.StartsWith("session ", StringComparison.Ordinal)) names.TryAdd(one.Session, one.Client);
+            if (one.Name is not null) names.TryAdd(one.Session, one.Name);
         foreach (var member in (locks?.Groups ?? []).SelectMany(static group => group.Members)) names.TryAdd(member.Session, member.Name);
         var connected = new Dictionary<long, (int Server, ConnectedClient Client)>();
         foreach (var server in told)

@@ -34,8 +34,8 @@ internal sealed record EnsembleState(
     public int Missing => Diagnosis.Missing;
 
     /// <summary>The findings, except those that <see cref="Warnings"/> lists with their details.</summary>
-    public IEnumerable<Finding> Findings => Diagnosis.Findings.Where(finding => finding.Kind != FindingKind.Upkeep
-        || !Warnings.Any(listed => finding.What.StartsWith(listed.Warning.Title, StringComparison.Ordinal)));
+    public IEnumerable<Finding> Findings =>
+        Diagnosis.Findings.Where(finding => !Warnings.Any(listed => listed.Warning.Title == finding.Title));
 
     /// <summary>The last zxid that <see cref="Self"/> has applied. That server need not be in <see cref="Servers"/>.</summary>
     public long Applied { get; init; }

@@ -21,17 +21,19 @@ internal sealed partial record Ephemeral(string Name, Stat Stat, string Text)
     /// <summary>True if the application chose the data, rather than our lock recipes.</summary>
     public bool HasCustomData => Text is not ("" or ReleaseRequested) && !Signature().IsMatch(Text);
 
-    /// <summary>The client's name from the data, or else its session id.</summary>
-    public string Client
+    /// <summary>The client's name from the data; null if it has none.</summary>
+    public string? ClientName
     {
         get
         {
             if (Signature().Match(Text) is { Success: true } process) return process.Groups["label"] is { Length: > 0 } label ? label.Value : Text;
-            return HasCustomData && Text.Length <= 80 && !Text.Contains('\n', StringComparison.Ordinal) ? Text : $"session 0x{Session:x}";
+            return HasCustomData && Text.Length <= 80 && !Text.Contains('\n', StringComparison.Ordinal) ? Text : null;
         }
     }
 
-    public Contender As(WaitNode node) => new(node, Session, Client, Since, Stat.CreatedZxid);
+    public string Client => Contender.NameOf(ClientName, Session);
+
+    public Contender As(WaitNode node) => new(node, Session, ClientName, Since, Stat.CreatedZxid);
 
     /// <summary>Returns the ephemeral znodes that the user may read, by parent path, and whether the ACLs hide any.</summary>
     public static (Dictionary<string, List<Ephemeral>> ByParent, bool IsPartial) Read(VisibleTree tree)

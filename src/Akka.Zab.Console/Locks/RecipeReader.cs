@@ -54,7 +54,7 @@ internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, 
         var leases = Take(path, static name => KazooLease().IsMatch(name) ? new WaitNode(name, LockRules.Shared, 0) : null);
         // kazoo encodes a waiter's identifier twice, which stores it as a Python bytes literal.
         var waiters = Take(path + KazooMutex, WaitNode.Parse)
-            .ConvertAll(static one => one.Client is ['b', '\'', .. var name, '\''] ? one with { Client = name } : one);
+            .ConvertAll(static one => one.Name is ['b', '\'', .. var name, '\''] ? one with { Name = name } : one);
         int? permits = int.TryParse(pool.Data.AsSpan(), CultureInfo.InvariantCulture, out var stated) && stated > 0 ? stated : null;
         return leases.Count + waiters.Count == 0 ? null : WaitQueue.OfSemaphore(path, leases, waiters, permits);
     }

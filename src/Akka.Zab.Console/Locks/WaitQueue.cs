@@ -6,13 +6,18 @@ namespace Akka.Zab.Pages.Locks;
 /// <summary>A client that holds a lock or waits for it.</summary>
 /// <param name="WaitNode">Its lock node's name, mode and sequence number.</param>
 /// <param name="Session">Its session id.</param>
-/// <param name="Client">Its display name.</param>
+/// <param name="Name">The name in its lock node; null if there is none.</param>
 /// <param name="Since">The creation time of its lock node.</param>
 /// <param name="Zxid">The transaction that created its lock node.</param>
-internal sealed record Contender(WaitNode WaitNode, long Session, string Client, DateTimeOffset Since, long Zxid = 0)
+internal sealed record Contender(WaitNode WaitNode, long Session, string? Name, DateTimeOffset Since, long Zxid = 0)
 {
     /// <summary>Sorts the requests of different queues, oldest first.</summary>
     public (long, DateTimeOffset) Order => (Zxid, Since);
+
+    /// <summary>Its display name.</summary>
+    public string Client => NameOf(Name, Session);
+
+    public static string NameOf(string? name, long session) => name ?? $"session 0x{session:x}";
 }
 
 /// <summary>The holders and waiters of a lock, an election or a semaphore at one moment.</summary>

@@ -70,15 +70,15 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
             .Select(state => ServerFindings.OfPhase(state, survey.Leader)).OfType<Finding>());
         if (FindStalledElection(survey) is { } stalled) findings.Add(stalled);
         findings.AddRange(DataFindings.Of(survey));
+        // Backups also fail because their server is outside the quorum, which has its own finding.
         findings.AddRange(
             from state in survey.States
-                // Backups also fail because their server is outside the quorum, which has its own finding.
             from warning in state.Warnings
-            where state.Serves || !warning.StartsWith("Backups", StringComparison.Ordinal)
+            where state.Serves || warning is not (ServerCondition.BackupsFailing or ServerCondition.BackupsOutdated)
             group state.Id by warning into same
             select new Finding(
                 FindingKind.Upkeep, [.. same], $"{same.Key} on {Servers([.. same])}",
-                "The console and the server's log have the details."));
+                "The console and the server's log have the details.", same.Key));
         return findings;
     }
 

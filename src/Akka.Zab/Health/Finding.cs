@@ -35,7 +35,8 @@ internal enum FindingKind
 /// <param name="Servers">The servers to look at.</param>
 /// <param name="What">What is wrong, without a final period.</param>
 /// <param name="Next">What to do, in sentences.</param>
-internal sealed record Finding(FindingKind Kind, int[] Servers, string What, string Next)
+/// <param name="Title">The title of the servers' warning that it reports; null for other findings.</param>
+internal sealed record Finding(FindingKind Kind, int[] Servers, string What, string Next, string? Title = null)
 {
     /// <summary>False if it has no bearing on elections. The source of such a finding logs it.</summary>
     public bool ConcernsQuorum =>

@@ -6,6 +6,9 @@ namespace Akka.Zab.Health;
 /// <summary>The state of a server's backups, certificates and files, which can be bad while it serves.</summary>
 internal sealed record ServerCondition
 {
+    /// <summary>Titles that other servers compare, so they must not change.</summary>
+    public const string BackupsFailing = "Backups are failing", BackupsOutdated = "Backups are out of date";
+
     const int MaxReasonLength = 400;
 
     /// <summary>Extra time for writing a backup, which matters with a short period.</summary>
@@ -41,12 +44,12 @@ internal sealed record ServerCondition
             yield return new("ZooKeeper has run since the move", FormerZooKeeper, IsUrgent: true);
         if (BackupFailure is not null)
         {
-            yield return new("Backups are failing", Reason(BackupFailure), IsUrgent: true);
+            yield return new(BackupsFailing, Reason(BackupFailure), IsUrgent: true);
         }
         else if (BackedUp is { } last && now - last > (BackupPeriod * 1.5) + _grace)
         {
             yield return new(
-                "Backups are out of date",
+                BackupsOutdated,
                 $"There has been no current backup since {Display.Time(last, now)}, and one is due every "
                 + $"{Display.Duration(BackupPeriod)}. Check that the server is in the quorum, and read its log.");
         }

@@ -6,10 +6,11 @@ namespace Akka.Zab.Tests.Protocol;
 
 public class RefusedJoinTests : FollowerTest
 {
+    public static TheoryData<string> Refusals =>
+        [LinkBroken.NotMember(1), LinkBroken.OtherEnsemble(1), LinkBroken.OtherVersion(1, 0, 0)];
+
     [Theory]
-    [InlineData("server 1 is not a member of the ensemble")]
-    [InlineData("the data of server 1 belongs to another ensemble")]
-    [InlineData("server 1 speaks version 1 of the protocol, this one version 2")]
+    [MemberData(nameof(Refusals))]
     public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first(string reason)
     {
         var log = CreateTestProbe();
@@ -32,13 +33,13 @@ public class RefusedJoinTests : FollowerTest
     }
 
     [Theory]
-    [InlineData("server 1 is not a member of the ensemble", 2, Leader)]
-    [InlineData("this server does not lead", Leader, 2)]
-    public void An_election_is_not_delayed(string reason, int leader, int follower)
+    [InlineData(true, 2, Leader)]
+    [InlineData(false, Leader, 2)]
+    public void An_election_is_not_delayed(bool isRefused, int leader, int follower)
     {
         Elect();
 
-        Send(new LinkBroken(link, reason));
+        Send(new LinkBroken(link, isRefused ? LinkBroken.NotMember(1) : "this server does not lead"));
         Announce(leader, follower);
 
         Assert.Single(Told(leader).OfType<FollowerInfo>());

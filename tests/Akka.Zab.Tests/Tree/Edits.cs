@@ -19,7 +19,7 @@ internal sealed class Edits
         Ask(new OpenSession(Session, [1, 2, 3], 4000));
     }
 
-    public List<string> OverQuota { get; } = [];
+    public List<(string Path, string Usage)> OverQuota { get; } = [];
 
     public TreeEdit Edit => edit ??= ZnodeTree.Empty.Edit(overQuota: OverQuota);
 

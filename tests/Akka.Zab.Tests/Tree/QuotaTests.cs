@@ -133,7 +133,7 @@ public class QuotaTests
         lenient.Create("/zookeeper/quota/p");
         lenient.Create(Limits, data: "count=1,bytes=1=;byteHardLimit=1;countHardLimit=1"u8.ToArray());
         Assert.IsType<CreatedReply>(lenient.Create("/p/a", data: new byte[10]));
-        Assert.Equal(["/p uses 2 of 1 znodes and 10 of 1 bytes"], lenient.OverQuota);
+        Assert.Equal([("/p", "2 of 1 znodes and 10 of 1 bytes")], lenient.OverQuota);
     }
 
     [Fact]
@@ -145,11 +145,11 @@ public class QuotaTests
         Assert.Empty(edits.OverQuota);
         Create("/p/b");
         Create("/p/c");
-        Assert.Equal(["/p uses 3 of 2 znodes"], edits.OverQuota);
+        Assert.Equal([("/p", "3 of 2 znodes")], edits.OverQuota);
         edits.Ask(new Delete("/p/b"));
         edits.Ask(new Delete("/p/c"));
         Create("/p/d");
-        Assert.Equal(["/p uses 3 of 2 znodes", "/p uses 3 of 2 znodes"], edits.OverQuota);
+        Assert.Equal([("/p", "3 of 2 znodes"), ("/p", "3 of 2 znodes")], edits.OverQuota);
     }
 
     [Fact]

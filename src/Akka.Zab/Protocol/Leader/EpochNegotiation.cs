@@ -121,11 +121,11 @@ internal sealed class EpochNegotiation(
     private string? Refusal(FollowerInfo info)
     {
         if (ProtocolVersion.InCommon(info.OldestVersion, info.Version) == 0)
-            return ProtocolVersion.Difference(info.Server, info.OldestVersion, info.Version);
+            return LinkBroken.OtherVersion(info.Server, info.OldestVersion, info.Version);
         if (votes.IsOfAnother(info.EnsembleId))
-            return $"the data of server {info.Server} belongs to another ensemble";
+            return LinkBroken.OtherEnsemble(info.Server);
         var isMember = membership.Active.Has(info.Server) || membership.Latest.Has(info.Server);
-        return isMember || Context.Reconfigurable ? null : $"server {info.Server} is not a member of the ensemble";
+        return isMember || Context.Reconfigurable ? null : LinkBroken.NotMember(info.Server);
     }
 
     // A server that is not yet a member, or has lost its history, joins as an observer: it must hold the history before it votes.

@@ -275,9 +275,7 @@ internal sealed class Following : PeerRole
             ? default
             : new Vote(broken.Successor, History.LastZxid, History.CurrentEpoch);
         var cause = broken.Reason == LinkBroken.Stopping ? PeerEventKind.LeaderStopping : PeerEventKind.ServiceEnded;
-        // The message has no code for a refusal, but only a refusal names the learner.
-        var isRefusal = Phase == JoinPhase.Joining
-            && broken.Reason.Contains($"server {Self} ", StringComparison.Ordinal);
+        var isRefusal = Phase == JoinPhase.Joining && broken.IsRefusalOf(Self);
         Peer.Look(
             $"server {Leader} ended the link: {broken.Reason}", preferred, cause, refusedBy: isRefusal ? Leader : 0);
     }

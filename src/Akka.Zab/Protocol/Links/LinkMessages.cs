@@ -59,6 +59,17 @@ internal sealed record LinkBroken(long Link, string Reason, int Successor = 0) :
 {
     /// <summary>The reason of a leader that shuts down. Other servers compare it, so it must not change.</summary>
     public const string Stopping = "this server stops";
+
+    // The message has no code for a refusal. Released learners recognize one by their own id in its reason.
+    public static string NotMember(int server) => $"server {server} is not a member of the ensemble";
+
+    public static string OtherEnsemble(int server) => $"the data of server {server} belongs to another ensemble";
+
+    public static string OtherVersion(int server, int oldest, int newest) =>
+        ProtocolVersion.Difference(server, oldest, newest);
+
+    /// <summary>True if this reply to a server's join refuses it, for one of the three reasons above.</summary>
+    public bool IsRefusalOf(int server) => Reason.Contains($"server {server} ", StringComparison.Ordinal);
 }
 
 /// <summary>Learner, first: it wants to follow. FOLLOWERINFO and OBSERVERINFO.</summary>

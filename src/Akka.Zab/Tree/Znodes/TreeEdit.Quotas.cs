@@ -10,7 +10,7 @@ namespace Akka.Zab.Tree;
 internal sealed partial class TreeEdit
 {
     /// <summary>Collects, if set, the path, usage and limits of each quota that a transaction has exceeded.</summary>
-    public List<string>? OverQuota { get; init; }
+    public List<(string Path, string Usage)>? OverQuota { get; init; }
 
     /// <summary>Whether a hard limit forbids to add this to a znode, or to make it with this.</summary>
     internal bool IsForbidden(ReadOnlySpan<char> path, in QuotaUsage more)
@@ -102,7 +102,7 @@ internal sealed partial class TreeEdit
             quota.Usage += more;
             if (OverQuota is not null && quota.Limits.AreExceededBy(quota.Usage)
                 && !quota.Limits.AreExceededBy(before))
-                OverQuota.Add($"{quota.Path} uses {quota.Limits.Describe(quota.Usage)}");
+                OverQuota.Add((quota.Path, quota.Limits.Describe(quota.Usage)));
         }
     }
 }

@@ -96,7 +96,8 @@ internal sealed class ZnodeTree
     /// <param name="removedAcls">See <see cref="TreeEdit.RemovedAcls"/>.</param>
     /// <param name="overQuota">See <see cref="TreeEdit.OverQuota"/>.</param>
     public TreeEdit Edit(
-        Dictionary<string, IReadOnlyList<Acl>>? removedAcls = null, List<string>? overQuota = null) =>
+        Dictionary<string, IReadOnlyList<Acl>>? removedAcls = null,
+        List<(string Path, string Usage)>? overQuota = null) =>
         new(state) { RemovedAcls = removedAcls, OverQuota = overQuota };
 
     /// <summary>A hash of everything: two trees with the same digest hold the same.</summary>
