@@ -56,8 +56,9 @@ internal static class Display
         _english);
 
     /// <summary>Cuts text after <paramref name="length"/> characters, never within a surrogate pair.</summary>
-    public static string Shorten(string text, int length) =>
-        text.Length <= length ? text : $"{text.AsSpan(0, char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)}…";
+    public static string Shorten(string text, int length, string ellipsis = "…") => text.Length <= length
+        ? text
+        : $"{text.AsSpan(0, char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)}{ellipsis}";
 
     /// <summary><c>1 server</c>, <c>3 servers</c>.</summary>
     public static string Count(long count, string one, string? many = null) =>

@@ -15,7 +15,7 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
 {
     const int MaxLength = 300;
 
-    readonly LimitedLog _failures = AuditLog.FailureLimiter(log);
+    readonly LimitedLog _failures = LimitedLog.ForClientEvents(log, TimeProvider.System);
     readonly LimitedLog _rejections = new(log, TimeProvider.System);
 
     /// <summary>Names only a configured user, because an unknown name may be a password in the wrong field.</summary>
@@ -55,5 +55,5 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
 
     static string NameOf(Caller caller) => caller.IsKnown ? Clean(string.Join(" and ", caller.Logins)) : "a caller without a verified login";
 
-    static string Clean(string text) => AuditLog.OneLine(text.Length > MaxLength ? $"{text[..MaxLength]}..." : text);
+    static string Clean(string text) => AuditLog.OneLine(Display.Shorten(text, MaxLength, "..."));
 }

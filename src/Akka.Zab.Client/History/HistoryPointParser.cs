@@ -151,7 +151,7 @@ internal static partial class HistoryPointParser
     }
 
     private static string Quote(string text) =>
-        $"\"{string.Concat(text.Take(MaxLength).Select(c => char.IsControl(c) ? '?' : c))}\"";
+        $"\"{ControlCharacters.Replace(text.Take(MaxLength), '?')}\"";
 
     // The last form is how the console shows a zxid.
     [GeneratedRegex(

@@ -16,6 +16,9 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     /// <summary>Further kinds share one limit, and further culprits have only that of their kind.</summary>
     public const int MaxKinds = 50;
 
+    /// <summary>The interval of <see cref="ForClientEvents"/>.</summary>
+    public static readonly TimeSpan EventInterval = TimeSpan.FromSeconds(10);
+
     private const int MaxKindLength = 300;
 
     /// <summary>A kind starts afresh after this many first intervals without an occurrence.</summary>
@@ -37,6 +40,10 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     public TimeSpan MaxInterval { get; init; } = TimeSpan.FromHours(1);
 
     public int LinesPerInterval { get; init; } = 1;
+
+    /// <summary>Creates a limit for events that each deserve a line, but that clients can cause at will.</summary>
+    public static LimitedLog ForClientEvents(ILoggingAdapter log, TimeProvider time) =>
+        new(log, time) { LinesPerInterval = 20, FirstInterval = EventInterval, MaxInterval = EventInterval };
 
     public void Warn(string kind, string text, string? culprit = null) =>
         Write(LogLevel.WarningLevel, kind, text, culprit: culprit);
@@ -104,7 +111,7 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
     private static string WithCount(string text, long suppressed)
     {
         // The text may quote a peer, which must not be able to start a line of its own.
-        text = string.Concat(text.Select(static c => char.IsControl(c) || c is '\u2028' or '\u2029' ? ' ' : c));
+        text = ControlCharacters.Replace(text, ' ');
         return suppressed == 0 ? text : $"{text} (Similar lines suppressed: {suppressed}.)";
     }
 

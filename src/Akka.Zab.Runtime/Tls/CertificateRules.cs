@@ -90,5 +90,5 @@ internal static class CertificateRules
     }
 
     private static string List(IEnumerable<string> names) =>
-        string.Concat(string.Join(" or ", names.Take(10)).Select(static c => char.IsControl(c) ? '?' : c));
+        ControlCharacters.Replace(string.Join(" or ", names.Take(10)), '?');
 }

@@ -144,7 +144,7 @@ internal sealed class Certificates
     /// <summary>Describes a certificate for a message. The subject is truncated and its control characters are replaced.</summary>
     public static string Name(X509Certificate2 certificate)
     {
-        var subject = string.Concat(certificate.Subject.Select(static c => char.IsControl(c) ? '?' : c));
+        var subject = ControlCharacters.Replace(certificate.Subject, '?');
         return $"The certificate \"{(subject.Length > 200 ? subject[..200] + "..." : subject)}\"";
     }
 }

@@ -37,7 +37,7 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Returns the free bytes on the disk of a folder.</summary>
-    public Func<string, long> FreeBytes { get; init; } = MeasureFreeBytes;
+    public Func<string, long> FreeBytes { get; init; } = static folder => DiskSpace.Of(folder)?.Free ?? long.MaxValue;
 
     /// <summary>Tells whether the backups are on the disk of the data folder.</summary>
     public Func<bool> SharesDisk { get; init; } = static () => false;
@@ -95,18 +95,5 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
             throw reader.Wrong("backup.folder", "a folder on a mounted file system, or \"\" for no scheduled backups");
         var own = Path.Combine(Path.GetFullPath(folder), string.Create(CultureInfo.InvariantCulture, $"server-{serverId}"));
         return new ArchiveSettings(own, every, keepFor) { IsBackup = true, Keep = keep, MaxQueueBytes = maxQueueBytes };
-    }
-
-    private static long MeasureFreeBytes(string folder)
-    {
-        try
-        {
-            // Some network and FUSE file systems report no size at all.
-            return new DriveInfo(folder) is { TotalSize: > 0 } drive ? drive.AvailableFreeSpace : long.MaxValue;
-        }
-        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
-        {
-            return long.MaxValue;
-        }
     }
 }

@@ -47,33 +47,22 @@ internal sealed class MemberGauges
         _meter.CreateObservableGauge(
             "max_file_descriptor_count", () => Files(static files => files.Most), description: "The limit of open files.");
 
-        LeadersGauge("learners", static peer => peer.Learners, "Connected followers and observers. Leader only.");
+        LeadersGauge("learners", static peer => peer.Learners, "Connected followers and observers.");
+        LeadersGauge("synced_followers", static peer => peer.SyncedFollowers, "Voters synchronized with the leader.");
         LeadersGauge(
-            "synced_followers", static peer => peer.SyncedFollowers,
-            "Voters synchronized with the leader. Leader only.");
-        LeadersGauge(
-            "synced_observers", static peer => peer.SyncedObservers,
-            "Observers synchronized with the leader. Leader only.");
+            "synced_observers", static peer => peer.SyncedObservers, "Observers synchronized with the leader.");
         LeadersGauge(
             "synced_non_voting_followers", static peer => peer.SyncedNonMembers,
-            "Synchronized servers that are not members. Leader only.");
+            "Synchronized servers that are not members.");
+        LeadersGauge("last_proposal_size", static peer => peer.LastProposalBytes, "Bytes of the latest proposal.");
+        LeadersGauge("min_proposal_size", static peer => peer.MinProposalBytes, "Bytes of the smallest proposal.");
+        LeadersGauge("max_proposal_size", static peer => peer.MaxProposalBytes, "Bytes of the largest proposal.");
         LeadersGauge(
-            "last_proposal_size", static peer => peer.LastProposalBytes,
-            "Bytes of the latest proposal. Leader only.");
-        LeadersGauge(
-            "min_proposal_size", static peer => peer.MinProposalBytes,
-            "Bytes of the smallest proposal. Leader only.");
-        LeadersGauge(
-            "max_proposal_size", static peer => peer.MaxProposalBytes,
-            "Bytes of the largest proposal. Leader only.");
-        LeadersGauge("leader_uptime", static peer => (long)peer.LeadsFor.TotalMilliseconds, "Milliseconds since this server became the leader.");
-        LeadersGauge(
-            "pending_syncs", static peer => peer.PendingSyncs,
-            "Sync requests that wait for a quorum. Leader only.");
+            "leader_uptime", static peer => (long)peer.LeadsFor.TotalMilliseconds,
+            "Milliseconds since this server became the leader.", note: "");
+        LeadersGauge("pending_syncs", static peer => peer.PendingSyncs, "Sync requests that wait for a quorum.");
 
-        LeadersGauge(
-            "zab.writes.waiting", static peer => peer.WaitingWrites,
-            "Writes that wait to be proposed. Leader only.");
+        LeadersGauge("zab.writes.waiting", static peer => peer.WaitingWrites, "Writes that wait to be proposed.");
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
         Gauge("zab.tree.bytes", static s => s.Replica.TreeBytes, "The estimated memory of the tree.");
         Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
@@ -96,9 +85,10 @@ internal sealed class MemberGauges
             description: "Transactions that a follower's or observer's journal lacks, by learner. Leader only.");
     }
 
-    private void LeadersGauge(string name, Func<PeerStatus, long> read, string description) => _meter.CreateObservableGauge(
-        name, () => Sample(name) is { Peer: { Role: ServerRole.Leading } peer } ? [new Measurement<long>(read(peer))] : Nothing(),
-        description: description);
+    private void LeadersGauge(string name, Func<PeerStatus, long> read, string text, string note = " Leader only.") =>
+        _meter.CreateObservableGauge(
+            name, () => Sample(name)?.Peer is { Role: ServerRole.Leading } peer ? [new(read(peer))] : Nothing(),
+            description: text + note);
 
     private void Gauge(string name, Func<MemberSample, long> read, string description) => _meter.CreateObservableGauge(
         name, () => Sample(name) is { } sample ? [new Measurement<long>(read(sample))] : Nothing(), description: description);

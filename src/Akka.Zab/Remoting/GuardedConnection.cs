@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Remote.Transport;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Google.Protobuf;
 
@@ -322,7 +323,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             ? null
             : new Envelope($"{_ends!.Self}/deadLetters", null, Payload.Empty, envelope.Sequence).Write().ToByteString();
 
-        static string Printable(string text) => string.Concat(text.Take(200).Select(static letter => char.IsControl(letter) ? '?' : letter));
+        static string Printable(string text) => ControlCharacters.Replace(text.Take(200), '?');
     }
 
     private void End(Disassociated end)

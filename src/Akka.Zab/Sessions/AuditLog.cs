@@ -15,22 +15,14 @@ namespace Akka.Zab.Sessions;
 /// <param name="superDigest">The superuser's digest id; empty for none.</param>
 internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
 {
-    private readonly LimitedLog _logins = FailureLimiter(log);
-
-    /// <summary>Returns the limiter for failed logins and refusals, which anyone can cause at will.</summary>
-    public static LimitedLog FailureLimiter(ILoggingAdapter log) => new(log, TimeProvider.System)
-    {
-        LinesPerInterval = 20,
-        FirstInterval = TimeSpan.FromSeconds(10),
-        MaxInterval = TimeSpan.FromSeconds(10),
-    };
+    private readonly LimitedLog _logins = LimitedLog.ForClientEvents(log, TimeProvider.System);
 
     /// <summary>Returns a server's audit log; null if it is off.</summary>
     public static AuditLog? Of(ActorSystem system, ZabSettings settings) =>
         settings.Log.HasAudit ? new AuditLog(Logging.GetLogger(system, "audit"), settings.Sessions.SuperDigest) : null;
 
     /// <summary>Removes control characters and line separators, with which a client could forge a field or an entry.</summary>
-    public static string OneLine(string text) => string.Concat(text.Where(static c => !char.IsControl(c) && c is not ('\u2028' or '\u2029')));
+    public static string OneLine(string text) => ControlCharacters.Replace(text, null);
 
     /// <summary>Logs a failed login, with rate limiting.</summary>
     /// <param name="user">The configured user whose password was wrong; otherwise empty.</param>

@@ -12,9 +12,7 @@ internal static class ClientText
 
     public static string Clean(string text) => AuditLog.OneLine(Cut(text));
 
-    public static string Cut(string text) => text.Length <= MaxLength
-        ? text
-        : $"{text.AsSpan(0, char.IsHighSurrogate(text[MaxLength - 1]) ? MaxLength - 1 : MaxLength)}...";
+    public static string Cut(string text) => Display.Shorten(text, MaxLength, "...");
 
     /// <summary>Returns the address of a socket, or of an actor's system.</summary>
     public static string Address(string remote) => Clean(

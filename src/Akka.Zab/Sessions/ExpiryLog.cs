@@ -7,13 +7,8 @@ namespace Akka.Zab.Sessions;
 internal sealed class ExpiryLog(ILoggingAdapter log, TimeProvider time)
 {
     public const int MaxKept = 1000;
-    public const int LinesPerInterval = 20;
 
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
-
-    private readonly LimitedLog _lines =
-        new(log, time) { FirstInterval = Interval, MaxInterval = Interval, LinesPerInterval = LinesPerInterval };
-
+    private readonly LimitedLog _lines = LimitedLog.ForClientEvents(log, time);
     private readonly Queue<Expiry> _latest = new();
     private long _omitted;
     private long _omittedSince;
@@ -48,7 +43,7 @@ internal sealed class ExpiryLog(ILoggingAdapter log, TimeProvider time)
     {
         lock (_latest)
         {
-            if (_omitted == 0 || time.GetElapsedTime(_omittedSince) < Interval) return;
+            if (_omitted == 0 || time.GetElapsedTime(_omittedSince) < LimitedLog.EventInterval) return;
             log.Info("{0} more sessions have expired. The console's Sessions page lists the latest.", _omitted);
             _omitted = 0;
         }

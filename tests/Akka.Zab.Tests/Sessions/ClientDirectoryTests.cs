@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
@@ -97,7 +98,7 @@ public sealed class ClientDirectoryTests
             Connect(session);
             Close(session);
         }
-        _time.Advance(ExpiryLog.Interval);
+        _time.Advance(LimitedLog.EventInterval);
         _clients.Tick();
         _clients.Tick();
         Assert.Equal(22, _log.All.Count);

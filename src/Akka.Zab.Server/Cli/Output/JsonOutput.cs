@@ -14,5 +14,6 @@ internal static class JsonOutput
     public static Option<bool> Option() => new("--json") { Description = "Print the result as JSON." };
 
     /// <summary>Prints one JSON document to standard output.</summary>
-    public static void Print(JsonNode result) => Console.Out.WriteLine(result.ToJsonString(Indented));
+    public static void Print(JsonNode result, string? lineEnd = null) =>
+        Console.Out.Write(result.ToJsonString(Indented) + (lineEnd ?? Console.Out.NewLine));
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli.Output;
 
@@ -27,7 +28,7 @@ internal sealed class ProgressLine : IDisposable
             }
 
             // A carriage return cannot take back a line that wrapped or that holds a control character.
-            var line = string.Concat(text.Take(MaxWidth).Select(c => char.IsControl(c) ? '?' : c));
+            var line = ControlCharacters.Replace(text.Take(MaxWidth), '?');
             Console.Error.Write("\r" + line.PadRight(_width));
             _width = Math.Max(_width, line.Length);
             _lastShown = Stopwatch.GetTimestamp();

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using Akka.Zab.Health;
 using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Status;
@@ -6,82 +8,53 @@ namespace Akka.Zab.Server.Cli.Status;
 /// <summary>The JSON of <c>zab status</c>.</summary>
 internal static class StatusJson
 {
-    public static void Print(ServerReport[] reports) => WriteJson(writer => Write(writer, reports));
+    public static void Print(ServerReport[] reports) => Print(ToJson(reports));
 
-    public static void Print(StopDecision decision, ServerReport[] reports) =>
-        WriteJson(writer => Write(writer, decision, reports));
-
-    public static void Print(EnsembleStatus status) => WriteJson(writer =>
+    public static void Print(StopDecision decision, ServerReport[] reports) => Print(new JsonObject
     {
-        var diagnosis = status.Diagnosis;
-        writer.WriteStartObject();
-        if (diagnosis.CanWrite is { } canWrite) writer.WriteBoolean("canWrite", canWrite);
-        else writer.WriteNull("canWrite");
-        writer.WriteString("reason", $"{diagnosis.Verdict}. {diagnosis.Detail}");
-        writer.WriteStartArray("findings");
-        foreach (var finding in diagnosis.Findings)
-        {
-            writer.WriteStartObject();
-            writer.WriteString("kind", JsonNamingPolicy.CamelCase.ConvertName($"{finding.Kind}"));
-            writer.WriteStartArray("servers");
-            foreach (var server in finding.Servers) writer.WriteNumberValue(server);
-            writer.WriteEndArray();
-            writer.WriteString("text", $"{finding}");
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-        writer.WritePropertyName("servers");
-        Write(writer, status.Reports);
-        writer.WriteEndObject();
+        ["canStop"] = decision.CanStop,
+        ["reason"] = decision.Reason,
+        ["servers"] = ToJson(reports),
     });
 
-    static void WriteJson(Action<Utf8JsonWriter> write)
+    public static void Print(EnsembleStatus status) => Print(new JsonObject
     {
-        using var output = StandardStreams.OpenOutput();
-        using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true })) write(writer);
-        output.WriteByte((byte)'\n');
-    }
+        ["canWrite"] = status.Diagnosis.CanWrite,
+        ["reason"] = $"{status.Diagnosis.Verdict}. {status.Diagnosis.Detail}",
+        ["findings"] = new JsonArray([.. status.Diagnosis.Findings.Select(ToJson)]),
+        ["servers"] = ToJson(status.Reports),
+    });
 
-    static void Write(Utf8JsonWriter writer, StopDecision decision, ServerReport[] reports)
-    {
-        writer.WriteStartObject();
-        writer.WriteBoolean("canStop", decision.CanStop);
-        writer.WriteString("reason", decision.Reason);
-        writer.WritePropertyName("servers");
-        Write(writer, reports);
-        writer.WriteEndObject();
-    }
+    static void Print(JsonNode result) => JsonOutput.Print(result, lineEnd: "\n");
 
-    static void Write(Utf8JsonWriter writer, ServerReport[] reports)
+    static JsonObject ToJson(Finding finding) => new()
     {
-        writer.WriteStartArray();
-        foreach (var report in reports) Write(writer, report);
-        writer.WriteEndArray();
-    }
+        ["kind"] = JsonNamingPolicy.CamelCase.ConvertName($"{finding.Kind}"),
+        ["servers"] = new JsonArray([.. finding.Servers]),
+        ["text"] = $"{finding}",
+    };
 
-    static void Write(Utf8JsonWriter writer, ServerReport report)
+    static JsonArray ToJson(ServerReport[] reports) => new([.. reports.Select(ToJson)]);
+
+    static JsonObject ToJson(ServerReport report)
     {
-        writer.WriteStartObject();
-        writer.WriteString("server", report.Address);
-        if (report.Id is { } id) writer.WriteNumber("id", id);
-        writer.WriteString("role", report.Role);
-        writer.WriteBoolean("serving", report.Serves);
-        if (report.Failure is not null) writer.WriteString("error", report.Failure);
-        if (report.JournalStalledFor is { } stalledFor)
-            writer.WriteNumber("journalStalledSeconds", (long)stalledFor.TotalSeconds);
-        if (report.Serves)
-        {
-            writer.WriteNumber("epoch", report.Epoch);
-            writer.WriteString("zxid", $"0x{report.Zxid:x}");
-            writer.WriteNumber("sessions", report.Sessions);
-            writer.WriteNumber("connections", report.Connections);
-            writer.WriteNumber("outstanding", report.Outstanding);
-            writer.WriteNumber("znodes", report.Znodes);
-            writer.WriteNumber("latencyMinMs", report.LatencyMinMs);
-            writer.WriteNumber("latencyAverageMs", report.LatencyAverageMs);
-            writer.WriteNumber("latencyMaxMs", report.LatencyMaxMs);
-            writer.WriteString("version", report.Version);
-        }
-        writer.WriteEndObject();
+        var json = new JsonObject { ["server"] = report.Address };
+        if (report.Id is { } id) json["id"] = id;
+        json["role"] = report.Role;
+        json["serving"] = report.Serves;
+        if (report.Failure is not null) json["error"] = report.Failure;
+        if (report.JournalStalledFor is { } stalledFor) json["journalStalledSeconds"] = (long)stalledFor.TotalSeconds;
+        if (!report.Serves) return json;
+        json["epoch"] = report.Epoch;
+        json["zxid"] = $"0x{report.Zxid:x}";
+        json["sessions"] = report.Sessions;
+        json["connections"] = report.Connections;
+        json["outstanding"] = report.Outstanding;
+        json["znodes"] = report.Znodes;
+        json["latencyMinMs"] = report.LatencyMinMs;
+        json["latencyAverageMs"] = report.LatencyAverageMs;
+        json["latencyMaxMs"] = report.LatencyMaxMs;
+        json["version"] = report.Version;
+        return json;
     }
 }

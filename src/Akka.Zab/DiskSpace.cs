@@ -1,4 +1,4 @@
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab;
 
 /// <summary>The available space and the size of a file system, in bytes.</summary>
 internal sealed record DiskSpace(long Free, long Size)
@@ -9,6 +9,7 @@ internal sealed record DiskSpace(long Free, long Size)
         try
         {
             var drive = new DriveInfo(folder);
+            // Some network and FUSE file systems report no size at all.
             return drive.TotalSize is > 0 and var size ? new DiskSpace(drive.AvailableFreeSpace, size) : null;
         }
         catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
