@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Zab.Client;
-using Akka.Zab.Recipes.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 using Microsoft.Extensions.Configuration;
 
 namespace Akka.Zab.Extensions.Tests;

@@ -1,24 +1,12 @@
-using System.Buffers.Binary;
 using System.Net;
-using System.Net.Sockets;
-using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Forwards connections to a server, and counts the requests and what the server sends.</summary>
-internal sealed class CountingRelay : IDisposable
+internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private long _bytes;
     private long _requests;
-
-    public CountingRelay(IPEndPoint server)
-    {
-        _listener.Start();
-        AcceptAsync(server).Forget();
-    }
-
-    public string Address => $"{_listener.LocalEndpoint}";
 
     public long BytesReceived => Interlocked.Read(ref _bytes);
 
@@ -30,45 +18,25 @@ internal sealed class CountingRelay : IDisposable
     /// <summary>The number of a request from which on its connection delivers nothing to the client.</summary>
     public long? DropsRepliesFrom { get; set; }
 
-    public void Dispose() => _listener.Dispose();
-
-    private async Task AcceptAsync(IPEndPoint server)
+    protected override (Filter Request, Filter Reply) Open(long session)
     {
-        while (true) ForwardAsync(await _listener.AcceptTcpClientAsync(), server).Forget();
-    }
-
-    private async Task ForwardAsync(TcpClient accepted, IPEndPoint address)
-    {
-        using var client = accepted;
-        using var server = new TcpClient();
-        client.NoDelay = server.NoDelay = true;
-        await server.ConnectAsync(address);
         var isDropping = false;
-        CountRequestsAsync(client.GetStream(), server.GetStream(), () => Volatile.Write(ref isDropping, true)).Forget();
-        var buffer = new byte[64 * 1024];
-        while (await server.GetStream().ReadAsync(buffer) is > 0 and var count)
-        {
-            Interlocked.Add(ref _bytes, count);
-            if (!Volatile.Read(ref isDropping)) await client.GetStream().WriteAsync(buffer.AsMemory(0, count));
-        }
-    }
+        return (Request, Reply);
 
-    private async Task CountRequestsAsync(NetworkStream client, NetworkStream server, Action dropReplies)
-    {
-        while (true)
+        byte[] Request(byte[] frame)
         {
-            var frame = new byte[sizeof(int)];
-            await client.ReadExactlyAsync(frame);
-            Array.Resize(ref frame, sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(frame));
-            await client.ReadExactlyAsync(frame.AsMemory(sizeof(int)));
             // Pings have a negative xid.
-            if (BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(sizeof(int))) > 0)
-            {
-                var number = Interlocked.Increment(ref _requests);
-                OnRequest?.Invoke(number);
-                if (number == DropsRepliesFrom) dropReplies();
-            }
-            await server.WriteAsync(frame);
+            if (IntAt(frame, 0) <= 0) return frame;
+            var number = Interlocked.Increment(ref _requests);
+            OnRequest?.Invoke(number);
+            if (number == DropsRepliesFrom) Volatile.Write(ref isDropping, true);
+            return frame;
+        }
+
+        byte[]? Reply(byte[] frame)
+        {
+            Interlocked.Add(ref _bytes, sizeof(int) + frame.Length);
+            return Volatile.Read(ref isDropping) ? null : frame;
         }
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Client.Tests;
 using Akka.Zab.Recipes.Tests.Processes;
 
 namespace Akka.Zab.Recipes.Tests;

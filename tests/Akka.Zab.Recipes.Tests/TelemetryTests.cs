@@ -1,5 +1,4 @@
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Client.Tests;
 
 namespace Akka.Zab.Recipes.Tests;
 

@@ -4,7 +4,6 @@ using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Akka.Zab.Extensions.Tests;
 
 namespace Akka.Zab.Server.Tests;
 

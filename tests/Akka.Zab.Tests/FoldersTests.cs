@@ -60,13 +60,7 @@ public partial class FoldersTests
             select $"{Path.GetFileName(file)} uses {name}");
     }
 
-    private static string Source()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Zab.sln")))
-            folder = folder.Parent!;
-        return Path.Combine(folder.FullName, "src", "Akka.Zab");
-    }
+    private static string Source() => Path.Combine(Repository.Folder, "src", "Akka.Zab");
 
     [GeneratedRegex(@"^(?:global )?using (?:static |\w+ = )?Akka\.Zab\.(\w+)", RegexOptions.Multiline)]
     private static partial Regex UsedFolder();

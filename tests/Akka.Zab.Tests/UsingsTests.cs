@@ -13,7 +13,8 @@ public partial class UsingsTests
     [InlineData("tests")]
     public void Every_file_sorts_its_using_directives(string folder)
     {
-        var files = Directory.EnumerateFiles(Path.Combine(Repository(), folder), "*.cs", SearchOption.AllDirectories)
+        var files = Directory
+            .EnumerateFiles(Path.Combine(Repository.Folder, folder), "*.cs", SearchOption.AllDirectories)
             .Where(file => !Generated().IsMatch(file));
         Assert.All(files, file => Assert.True(IsInOrder(File.ReadLines(file)), file));
     }
@@ -45,14 +46,6 @@ public partial class UsingsTests
             !isAlias && (name == "system" || name.StartsWith("system.", StringComparison.Ordinal)) ? "0" : "1",
             // A nested namespace sorts right after its parent.
             name.Replace('.', '\u0001'));
-    }
-
-    private static string Repository()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Zab.sln")))
-            folder = folder.Parent!;
-        return folder.FullName;
     }
 
     [GeneratedRegex(@"^(?<global>global )?using (?<static>static )?(?<name>[\w.]+)(?<alias> = .+)?;$")]

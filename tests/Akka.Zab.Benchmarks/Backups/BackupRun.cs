@@ -99,7 +99,7 @@ internal static class BackupRun
     public static async Task<(TimeSpan Time, long Peak)> MeasureAsync(params string[] arguments)
     {
         var watch = Stopwatch.StartNew();
-        using var process = ZabProcess.CommandFor(arguments, Repository.Server).Start();
+        using var process = ZabProcess.CommandFor(arguments, ZabEnsemble.Measured).Start();
         var (errors, exit) = (process.StandardError.ReadToEndAsync(), process.WaitForExitAsync());
         var peak = PeakAsync(() => PeakOf(process), exit);
         await exit;

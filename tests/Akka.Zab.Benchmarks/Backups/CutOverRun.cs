@@ -18,7 +18,7 @@ internal static class CutOverRun
         await SeedAsync(zooKeeper, znodes, Path.Combine(work, "zab.backup"));
         zooKeeper.Start();
         await zooKeeper.LeaderAsync();
-        await using var migration = new LiveMigration(zooKeeper, work, Repository.Server);
+        await using var migration = new LiveMigration(zooKeeper, work, ZabEnsemble.Measured);
         try
         {
             Console.WriteLine($"| {znodes:n0} znodes of {BackupRun.ValueBytes} bytes | |\n|---|---:|");

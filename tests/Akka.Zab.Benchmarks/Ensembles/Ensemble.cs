@@ -40,7 +40,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     public InitFolder? Setup => Shape.IsSecured ? new InitFolder(Path.Combine(folder, "setup")) : null;
 
     /// <summary>The <c>zab.dll</c> that writes the set-up.</summary>
-    protected virtual string ZabProgram => Repository.Server;
+    protected virtual string ZabProgram => ZabEnsemble.Measured;
 
     /// <summary>Whether it was started, and not stopped since.</summary>
     public bool Runs => processes.Count > 0;

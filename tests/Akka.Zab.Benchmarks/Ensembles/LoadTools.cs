@@ -6,7 +6,7 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// <summary>Compiles and runs the C programs in the folder <c>Load</c>, each of which describes itself.</summary>
 internal sealed partial class LoadTools(string built)
 {
-    public static string Sources => Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
+    public static string Sources => Path.Combine(Repository.Folder, "tests", "Akka.Zab.Benchmarks", "Load");
 
     /// <summary>Compiles all tools, or only the named one.</summary>
     public static async Task<LoadTools> CompileAsync(string into, string? only = null)

@@ -22,6 +22,11 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     private static readonly string Protocol =
         ConfigurationFactory.ParseString(Settings).GetBoolean("akka.remote.dot-netty.tcp.enable-ssl") ? "akka.ssl.tcp" : "akka.tcp";
 
+    /// <summary>The <c>zab.dll</c> that ZAB_PROGRAM names, or else the one that was built with this program.</summary>
+    public static string Measured => Environment.GetEnvironmentVariable("ZAB_PROGRAM") is { Length: > 0 } program
+        ? program
+        : Repository.Built("src/Akka.Zab.Server", "zab.dll");
+
     /// <summary>HOCON that overrides all other settings.</summary>
     public string MoreSettings { get; init; } = "";
 

@@ -91,7 +91,8 @@ internal static class RuntimePartsRun
 
     // Akka.NET's parser cannot follow the file's include, which has none of these keys.
     private static Config ReadStockSettings() => ConfigurationFactory.ParseString(string.Join(
-        '\n', File.ReadLines(Path.Combine(Repository.Root, "hocon", "stock.conf")).Where(line => !line.StartsWith("include", StringComparison.Ordinal))));
+        '\n', File.ReadLines(Path.Combine(Repository.Folder, "hocon", "stock.conf"))
+            .Where(line => !line.StartsWith("include", StringComparison.Ordinal))));
 
     private static async Task MeasureIdleAsync(string name, Ensemble servers, Samples samples)
     {

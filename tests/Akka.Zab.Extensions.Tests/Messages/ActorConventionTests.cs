@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
-using Akka.Zab.Client.Tests;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
 

@@ -3,7 +3,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Messages;

@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
-using Akka.Zab.Recipes.Tests.Processes;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
 

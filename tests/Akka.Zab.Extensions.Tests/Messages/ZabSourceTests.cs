@@ -5,7 +5,6 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
-using Akka.Zab.Recipes.Tests.Processes;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
 

@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 using Medallion.Threading;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;

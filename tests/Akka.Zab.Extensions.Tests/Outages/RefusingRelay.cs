@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Sockets;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Jute;
 using Akka.Zab.Client.Recipes;
@@ -9,86 +6,39 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Extensions.Tests.Outages;
 
 /// <summary>Forwards connections to a server, and fails a chosen request with an error or a real expiry.</summary>
-internal sealed class RefusingRelay : IDisposable
+internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRelay(server.Endpoint)
 {
-    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly OneServer _server;
-    private readonly ZabError _error;
     private volatile OpCode[] _operations = [];
-
-    public RefusingRelay(OneServer server, ZabError error)
-    {
-        (_server, _error) = (server, error);
-        _listener.Start();
-        AcceptAsync().Forget();
-    }
-
-    public string Address => $"{_listener.LocalEndpoint}";
 
     public Task Refused => _refused.Task;
 
     /// <summary>Fails the next request of one of these kinds.</summary>
     public void Refuse(params OpCode[] operations) => _operations = operations;
 
-    public void Dispose() => _listener.Dispose();
-
-    private static int IntAt(byte[] frame, int offset) => BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(offset));
-
-    private static byte[] Bytes(int value) => BitConverter.GetBytes(IPAddress.HostToNetworkOrder(value));
-
-    private static async Task<byte[]> ReadAsync(TcpClient from)
+    protected override (Filter Request, Filter Reply) Open(long session)
     {
-        var length = new byte[sizeof(int)];
-        await from.GetStream().ReadExactlyAsync(length);
-        var frame = new byte[IntAt(length, 0)];
-        await from.GetStream().ReadExactlyAsync(frame);
-        return frame;
-    }
+        var (refusedXids, isExpired) = (new ConcurrentBag<int>(), false);
+        return (Request, Reply);
 
-    private static ValueTask WriteAsync(TcpClient to, byte[] frame) =>
-        to.GetStream().WriteAsync((byte[])[.. Bytes(frame.Length), .. frame]);
-
-    private async Task AcceptAsync()
-    {
-        while (true) ForwardAsync(await _listener.AcceptTcpClientAsync()).Forget();
-    }
-
-    private async Task ForwardAsync(TcpClient accepted)
-    {
-        using var client = accepted;
-        using var server = new TcpClient();
-        client.NoDelay = server.NoDelay = true;
-        await server.ConnectAsync(_server.Endpoint);
-        await WriteAsync(server, await ReadAsync(client));
-        var handshake = await ReadAsync(server);
-        await WriteAsync(client, handshake);
-        var refusedXids = new ConcurrentBag<int>();
-        ForwardRequestsAsync().Forget();
-        while (true)
+        byte[]? Request(byte[] frame)
         {
-            var reply = await ReadAsync(server);
-            if (refusedXids.Contains(IntAt(reply, 0))) reply = [.. reply[..12], .. Bytes((int)_error)];
-            await WriteAsync(client, reply);
-        }
-
-        async Task ForwardRequestsAsync()
-        {
-            var session = BinaryPrimitives.ReadInt64BigEndian(handshake.AsSpan(8));
-            while (true)
+            var (xid, operation) = (IntAt(frame, 0), (OpCode)IntAt(frame, 4));
+            if (!_operations.Contains(operation) || !_refused.TrySetResult()) return isExpired ? null : frame;
+            if (error == ZabError.SessionExpired)
             {
-                var request = await ReadAsync(client);
-                if (_operations.Contains((OpCode)IntAt(request, 4)) && _refused.TrySetResult())
-                {
-                    if (_error == ZabError.SessionExpired) break;
-                    refusedXids.Add(IntAt(request, 0));
-                    // A sync takes the place of a write, so that the error arrives in order and nothing changes.
-                    if ((OpCode)IntAt(request, 4) is OpCode.Create or OpCode.Create2 or OpCode.Delete)
-                        request = [.. request[..4], .. Bytes((int)OpCode.Sync), .. Bytes(1), (byte)'/'];
-                }
-                await WriteAsync(server, request);
+                isExpired = true;
+                server.Ensemble.ExpireSessionAsync(session).Forget();
+                return null;
             }
-            await _server.Ensemble.ExpireSessionAsync(session);
+            refusedXids.Add(xid);
+            // A sync takes the place of a write, so that the error arrives in order and nothing changes.
+            return operation is OpCode.Create or OpCode.Create2 or OpCode.Delete
+                ? Frame.Request(xid, (int)OpCode.Sync).String("/").Bytes
+                : frame;
         }
+
+        byte[] Reply(byte[] frame) =>
+            refusedXids.Contains(IntAt(frame, 0)) ? [.. frame[..12], .. new Frame().Int((int)error).Bytes] : frame;
     }
 }

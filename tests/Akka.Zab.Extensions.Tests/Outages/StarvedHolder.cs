@@ -5,7 +5,6 @@ using Akka.Coordination;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 using Medallion.Threading;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 using Akka.Zab.ZooKeeper;
 
 namespace Akka.Zab.Extensions.Tests.Outages;

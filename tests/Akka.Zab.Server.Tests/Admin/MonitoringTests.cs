@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Admin;

@@ -104,7 +104,7 @@ public sealed class RefusalTests
         var folder = Directory.CreateTempSubdirectory("zab-collector-");
         var config = Path.Combine(folder.FullName, "zab.conf");
         File.WriteAllText(config, "akka.zab.client-port { host = \"127.0.0.1\", port = 0 }");
-        using var collector = new Extensions.Tests.MetricsCollector(isListening: false);
+        using var collector = new MetricsCollector(isListening: false);
         await using (var zab = ZabProcess.StartWith(
             collector.Variables, "server", "--config", config, "--data", folder.FullName))
         {

@@ -2,7 +2,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Host.ClusterMembership;
-using Akka.Zab.Tests.Archive;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 

@@ -1,5 +1,4 @@
 using Akka.Zab.Server.Tests.Dependents;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Containers;
 

@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Tests.Examples;
-
 namespace Akka.Zab.Server.Tests.Containers;
 
 /// <summary>The manual's commands that create the secrets of the manifest.</summary>

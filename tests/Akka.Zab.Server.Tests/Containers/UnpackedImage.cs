@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Packages;
 using Akka.Zab.Server.Tests.Settings;
 

@@ -1,4 +1,3 @@
-using Akka.Zab.Server.Tests.Examples;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.Serialization;

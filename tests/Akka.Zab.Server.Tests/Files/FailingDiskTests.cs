@@ -5,7 +5,6 @@ using Akka.Zab.Migration;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Init;
 using Akka.Zab.Server.Host;
-using Akka.Zab.Tests.Archive;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Tests.Files;

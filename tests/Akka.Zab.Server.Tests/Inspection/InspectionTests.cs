@@ -12,7 +12,7 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Server.Tests.Inspection;
 
 /// <summary><c>zab inspect</c> and <c>zab du</c>.</summary>
-public sealed class InspectionTests(InProcessServer server) : IClassFixture<InProcessServer>, IDisposable
+public sealed class InspectionTests(ScriptServer server) : IClassFixture<ScriptServer>, IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
 

@@ -1,5 +1,4 @@
 using System.Xml.Linq;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Manual;
 
@@ -60,11 +59,6 @@ public sealed class ChartTests : IDisposable
         return await Benchmarks(mode, _samples).RunAsync();
     }
 
-    internal static Command Benchmarks(params string[] arguments)
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory);
-        var program = Path.Combine(
-            Repository.Folder, "tests", "Akka.Zab.Benchmarks", "bin", own.Parent!.Name, own.Name, "zab-benchmarks.dll");
-        return new Command([Command.DotNetHost, program, .. arguments]);
-    }
+    internal static Command Benchmarks(params string[] arguments) =>
+        new([Command.DotNetHost, Repository.Built("tests/Akka.Zab.Benchmarks", "zab-benchmarks.dll"), .. arguments]);
 }

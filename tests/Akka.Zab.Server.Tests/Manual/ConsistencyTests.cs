@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Manual;
 

@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Tests.Examples;
-
 namespace Akka.Zab.Server.Tests.Manual;
 
 /// <summary>Every C# sample for application developers is code that a test runs.</summary>

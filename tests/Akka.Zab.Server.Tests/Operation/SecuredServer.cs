@@ -40,16 +40,12 @@ public sealed class SecuredServer : IAsyncLifetime
     }
 
     /// <summary>Runs a bash script and returns what it prints. <c>$ZAB</c> is anonymous, and <c>admin</c> is the superuser over TLS.</summary>
-    public async Task<string> RunAsync(string script, int exitCode = 0)
-    {
-        await using var zab = ZabProcess.StartScript(Plain, $$"""
+    public Task<string> RunAsync(string script, int exitCode = 0) =>
+        ZabProcess.RunScriptAsync(Plain, exitCode, $$"""
             cd {{Path.GetDirectoryName(CaFile)}}
             admin() { ZAB_SERVERS={{Secure}} ZAB_CA={{CaFile}} ZAB_CERT={{AdminFile}} ZAB_CERT_PASSWORD={{Authority.Password}} $ZAB "$@"; }
             {{script}}
             """);
-        Assert.True(await zab.ExitAsync() == exitCode, $"Exit code {await zab.ExitAsync()}: {zab.Output}");
-        return zab.Output.TrimEnd();
-    }
 
     /// <summary>Creates open znodes with their parents.</summary>
     public async Task CreateAsync(params string[] paths)

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Xml.Linq;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Packages;
 

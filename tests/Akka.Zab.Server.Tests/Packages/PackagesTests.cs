@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Manual;
 
 namespace Akka.Zab.Server.Tests.Packages;

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Manual;
 
 namespace Akka.Zab.Server.Tests.Packages;

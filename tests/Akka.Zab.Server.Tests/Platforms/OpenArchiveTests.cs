@@ -1,5 +1,3 @@
-using Akka.Zab.Tests.Archive;
-
 namespace Akka.Zab.Server.Tests.Platforms;
 
 /// <summary>Another program holds the files of an archive, which on Windows prevents replacing and deleting.</summary>

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Manual;
 
 namespace Akka.Zab.Server.Tests.Released;

@@ -1,4 +1,3 @@
-using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Suite;

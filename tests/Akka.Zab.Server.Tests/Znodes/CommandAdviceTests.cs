@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>A command that fails or waits names the cause.</summary>
 [Trait("Tier", "System")]
-public sealed class CommandAdviceTests(InProcessServer server) : IClassFixture<InProcessServer>
+public sealed class CommandAdviceTests(ScriptServer server) : IClassFixture<ScriptServer>
 {
     [Theory]
     [InlineData("create /a/b/c", "", "The parent /a/b does not exist. Add -p")]

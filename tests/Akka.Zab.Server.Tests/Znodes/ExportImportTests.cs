@@ -8,7 +8,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>Exports and imports against a running server.</summary>
-public sealed class ExportImportTests(InProcessServer server) : IClassFixture<InProcessServer>
+public sealed class ExportImportTests(ScriptServer server) : IClassFixture<ScriptServer>
 {
     readonly string _root = $"/{Guid.NewGuid():N}";
 

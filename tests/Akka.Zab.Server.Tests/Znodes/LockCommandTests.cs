@@ -1,12 +1,11 @@
 using System.Globalization;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests.Processes;
 
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>The rule of <c>zab lock</c>: when the next client gets the lock, no process of the program is left.</summary>
 [Trait("Tier", "System")]
-public sealed class LockCommandTests(InProcessServer server) : IClassFixture<InProcessServer>
+public sealed class LockCommandTests(ScriptServer server) : IClassFixture<ScriptServer>
 {
     const string Linux = "/proc/self/stat";
 

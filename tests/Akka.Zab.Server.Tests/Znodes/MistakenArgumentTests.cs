@@ -3,7 +3,7 @@ using System.Text;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>A command does no harm with an argument that cannot be meant as it reads.</summary>
-public sealed class MistakenArgumentTests(InProcessServer server) : IClassFixture<InProcessServer>
+public sealed class MistakenArgumentTests(ScriptServer server) : IClassFixture<ScriptServer>
 {
     [Theory]
     [InlineData("set", "--stdin", "standard input")]

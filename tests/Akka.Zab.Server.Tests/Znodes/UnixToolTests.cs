@@ -1,10 +1,8 @@
-using Akka.Zab.Recipes.Tests.Processes;
-
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>The data commands in a shell: values, pipes and outages.</summary>
 [Trait("Tier", "System")]
-public sealed class UnixToolTests(InProcessServer server) : IClassFixture<InProcessServer>
+public sealed class UnixToolTests(ScriptServer server) : IClassFixture<ScriptServer>
 {
     const string Linux = "/proc/self/cmdline";
 

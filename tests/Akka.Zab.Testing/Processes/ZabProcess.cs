@@ -74,6 +74,15 @@ public sealed class ZabProcess : IAsyncDisposable
     public static ZabProcess StartScript(string servers, string script) =>
         new(new Command("/bin/bash", "-c", script).With("ZAB", $"{CommandFor([])}").With("ZAB_SERVERS", servers));
 
+    /// <summary>Runs a script of <see cref="StartScript"/> to its end, and returns what it prints.</summary>
+    /// <exception cref="InvalidOperationException">It has another exit code.</exception>
+    public static async Task<string> RunScriptAsync(string servers, int exitCode, string script)
+    {
+        await using var zab = StartScript(servers, script);
+        if (await zab.ExitAsync() != exitCode) throw new InvalidOperationException(zab.Transcript);
+        return zab.Output.TrimEnd();
+    }
+
     /// <summary>Starts an installed <c>zab</c> executable.</summary>
     public static ZabProcess StartProgram(string program, params string[] arguments) =>
         new(new Command([program, .. EndingWithInput(arguments)]));

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Health;
 using Akka.Zab.History;
@@ -11,7 +10,7 @@ namespace Akka.Zab.Tests.Health;
 public class MonitorTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly Lines _log = new();
+    private readonly LogLines _log = new();
 
     [Fact]
     public void A_finding_is_logged_once_it_lasts_and_when_it_ends()
@@ -76,20 +75,4 @@ public class MonitorTests
     }
 
     private static TimeSpan At(int second) => TimeSpan.FromSeconds(second);
-
-    private sealed class Lines() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
-    {
-        public List<string> All { get; } = [];
-
-        public override bool IsDebugEnabled => false;
-
-        public override bool IsInfoEnabled => true;
-
-        public override bool IsWarningEnabled => true;
-
-        public override bool IsErrorEnabled => true;
-
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
-            All.Add($"{message}");
-    }
 }

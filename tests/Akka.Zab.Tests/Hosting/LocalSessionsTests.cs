@@ -3,7 +3,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>
-/// ZOOKEEPER-PROTOCOL.md, section 10, local sessions: of Akka clients, in an ensemble of three over TCP on loopback.
+/// Local sessions of Akka clients, in an ensemble of three over TCP on loopback.
 /// </summary>
 public sealed class LocalSessionsTests() : EnsembleTestKit("sessions { local = on, local-upgrade = on }")
 {

@@ -4,7 +4,7 @@ using Akka.Zab.Replica;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 12, read-only mode: when it begins and ends.</summary>
+/// <summary>Read-only mode: when it begins and ends.</summary>
 public class ReadOnlyModeTests : PeerTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);

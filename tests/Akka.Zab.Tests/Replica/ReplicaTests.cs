@@ -302,7 +302,7 @@ public class ReplicaTests : ActorTest
         Assert.Equal(expected, string.Join(' ', Assert.IsType<PathsReply>(Assert.Single(Results()).Content).Paths));
     }
 
-    // ZOOKEEPER-PROTOCOL.md, section 8: the ACL that counts is that of the znode in the event, even if it is gone.
+    // The ACL that counts is that of the znode in the event, even if it is gone.
     [Fact]
     public void Events_are_told_only_to_those_who_may_read_what_they_are_about()
     {

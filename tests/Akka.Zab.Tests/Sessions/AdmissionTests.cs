@@ -3,7 +3,7 @@ using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Tests.Sessions;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 2, the handshake's steps 3 to 8, and section 10, local sessions.</summary>
+/// <summary>The handshake and local sessions.</summary>
 public class AdmissionTests
 {
     private static readonly byte[] Secret = [1, 2, 3];

@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Sessions;
@@ -13,7 +12,7 @@ public sealed class ClientDirectoryTests
     private const long Request = (7L << 32) + 1;
 
     private readonly FakeTimeProvider _time = new();
-    private readonly Lines _log = new();
+    private readonly LogLines _log = new();
     private readonly TreeEdit _edit = ZnodeTree.Empty.Edit();
     private readonly SessionSettings _settings;
     private ClientDirectory _clients;
@@ -151,21 +150,5 @@ public sealed class ClientDirectoryTests
         var authors = AuthorCodec.Encode([address is null ? null : new TxnAuthor(address, [])]);
         _clients.Applying(txn, new TxnBatch(zxid, zxid, []) { Authors = authors }, _edit.Glance(), isServing: true);
         _edit.ApplyUnanswered(txn);
-    }
-
-    private sealed class Lines() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
-    {
-        public List<string> All { get; } = [];
-
-        public override bool IsDebugEnabled => false;
-
-        public override bool IsInfoEnabled => true;
-
-        public override bool IsWarningEnabled => true;
-
-        public override bool IsErrorEnabled => true;
-
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
-            All.Add($"{message}");
     }
 }

@@ -9,7 +9,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 10, local sessions, and section 12, read-only mode: a whole registry.</summary>
+/// <summary>Local sessions and read-only mode: a whole registry.</summary>
 public class LocalRegistryTests : RegistryTestKit
 {
     [Fact]

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Sessions;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 10, local sessions, and section 12, read-only mode: one connection.</summary>
+/// <summary>Local sessions and read-only mode: one connection.</summary>
 public class LocalSessionActorTests : ActorTest
 {
     private const long SessionId = (1L << 56) | 5;

@@ -377,7 +377,6 @@ public class SessionActorTests : ActorTest
             identity => identity.Id == "10.0.0.1");
     }
 
-    // ZOOKEEPER-PROTOCOL.md, section 9: enforce.auth.schemes.
     [Fact]
     public void Where_a_scheme_is_required_nothing_but_authentication_is_done_without_it()
     {
@@ -400,7 +399,6 @@ public class SessionActorTests : ActorTest
             _client.ExpectMsg<ClientOutputs>().Outputs, output => Assert.Equal(DoneReply.Instance, output.Content));
     }
 
-    // ZOOKEEPER-PROTOCOL.md, section 9: skipACL.
     [Fact]
     public void Where_ACLs_are_skipped_everybody_is_the_superuser_and_is_not_told_so()
     {

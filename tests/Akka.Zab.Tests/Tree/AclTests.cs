@@ -3,7 +3,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 9: which operation needs which permission, who has it, what an ACL may be.</summary>
+/// <summary>Which operation needs which permission, who has it, what an ACL may be.</summary>
 public class AclTests
 {
     private static readonly Identities Bob = Identities.Of(

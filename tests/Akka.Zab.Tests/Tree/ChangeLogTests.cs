@@ -8,7 +8,7 @@ public class ChangeLogTests
 {
     private static readonly string[] Paths = ["/a", "/a/b", "/a/b/c", "/ab", "/a/d"];
 
-    /// <summary>ZOOKEEPER-PROTOCOL.md, section 8: the same events, in the same order, as a watch that was there.</summary>
+    /// <summary>The same events, in the same order, as a watch that was there.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -3,7 +3,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 6: containers and znodes with a time to live.</summary>
+/// <summary>Containers and znodes with a time to live.</summary>
 public class LifetimeTests
 {
     private const long MaxNeverUsed = 300_000;

@@ -2,7 +2,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 6: path rules and sequence suffix.</summary>
+/// <summary>Path rules and sequence suffix.</summary>
 public class PathRulesTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Tree;
 
 /// <summary>
-/// ZOOKEEPER-PROTOCOL.md, sections 4, 6 and 11: which error a request gets when several are due, and multi.
+/// Which error a request gets when several are due, and multi.
 /// </summary>
 public class PreparationTests
 {

@@ -4,7 +4,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 6: quotas below /zookeeper/quota.</summary>
+/// <summary>Quotas below /zookeeper/quota.</summary>
 public class QuotaTests
 {
     private const string Limits = "/zookeeper/quota/p/zookeeper_limits";

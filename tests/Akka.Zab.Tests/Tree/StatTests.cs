@@ -3,7 +3,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, sections 4, 6 and 7: what reads answer, and each field of the stat.</summary>
+/// <summary>What reads answer, and each field of the stat.</summary>
 public class StatTests
 {
     private readonly Edits edits = new();

@@ -3,7 +3,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 8: setWatches after a reconnect.</summary>
+/// <summary>setWatches after a reconnect.</summary>
 public class WatchCatchUpTests
 {
     [Theory]

@@ -4,7 +4,7 @@ using FsCheck.Fluent;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 8: which operation fires which one-shot watch, and in which order.</summary>
+/// <summary>Which operation fires which one-shot watch, and in which order.</summary>
 public class WatchTableTests
 {
     private readonly WatchTable table = new();

@@ -123,7 +123,7 @@ public class ClientConnectionTests : ConnectionTestKit
         await client.Ended;
     }
 
-    // ZOOKEEPER-PROTOCOL.md, section 1: ZooKeeper closes the connection there; what is after it would be lost.
+    // ZooKeeper closes the connection here, and later requests would be lost.
     [Theory]
     [InlineData(0x100000)]
     [InlineData(0x100000 * 10)]

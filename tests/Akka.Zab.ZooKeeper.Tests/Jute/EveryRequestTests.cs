@@ -3,7 +3,6 @@ using System.Collections;
 using System.Reflection;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Diagnostics;
-using Akka.Zab.Client.Tests;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.ZooKeeper.Jute;
 

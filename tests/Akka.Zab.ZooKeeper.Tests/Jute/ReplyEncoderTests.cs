@@ -320,7 +320,6 @@ public class ReplyEncoderTests
             Assert.Equal(Encode(shape, reply with { Names = all }, out _), Encode(shape, reply, out _));
     }
 
-    // ZOOKEEPER-PROTOCOL.md, sections 3, 4 and 9.
     [Fact]
     public void Sasl_is_answered_with_a_token_or_none()
     {

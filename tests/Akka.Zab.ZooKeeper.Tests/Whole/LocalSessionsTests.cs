@@ -3,7 +3,7 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 10, local sessions: over the port of a whole server.</summary>
+/// <summary>Local sessions over the port of a whole server.</summary>
 [Trait("Tier", "System")]
 public sealed class LocalSessionsTests
 {

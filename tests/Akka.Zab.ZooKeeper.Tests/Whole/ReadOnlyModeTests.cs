@@ -4,7 +4,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
 /// <summary>
-/// ZOOKEEPER-PROTOCOL.md, section 12, read-only mode, over the ports of an ensemble of three of which one or two run.
+/// Read-only mode, over the ports of an ensemble of three of which one or two run.
 /// </summary>
 [Trait("Tier", "System")]
 public sealed class ReadOnlyModeTests : IDisposable

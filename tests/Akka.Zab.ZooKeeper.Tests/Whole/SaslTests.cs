@@ -5,7 +5,7 @@ using Akka.Zab.Client.Sasl;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, sections 4 and 9: op 102, DIGEST-MD5, and who is told what without it.</summary>
+/// <summary>Op 102, DIGEST-MD5, and who is told what without it.</summary>
 public sealed class SaslTests
 {
     const int AuthFailed = -115, RequiresAuth = -124, NoAuth = -102;

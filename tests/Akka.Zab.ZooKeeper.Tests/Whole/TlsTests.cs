@@ -7,7 +7,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>The port with TLS, client certificates, and the scheme x509; ZOOKEEPER-PROTOCOL.md, section 9.</summary>
+/// <summary>The port with TLS, client certificates, and the scheme x509.</summary>
 public sealed class TlsTests : IDisposable
 {
     readonly Authority _certificates = new();

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>ZOOKEEPER-PROTOCOL.md, section 2, four-letter words: of a server that serves.</summary>
+/// <summary>Four-letter words of a server that serves.</summary>
 [Trait("Tier", "System")]
 public sealed class WordsOfAServerTests : IAsyncLifetime
 {

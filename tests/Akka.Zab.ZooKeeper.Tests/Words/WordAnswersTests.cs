@@ -243,7 +243,6 @@ public class WordAnswersTests
     public void Conf_shows_the_limits()
         => Assert.Contains("maxClientCnxns=60", WordAnswers.Answer(FourLetterWord.Conf, Snapshot()).Split('\n'));
 
-    // ZOOKEEPER-PROTOCOL.md, section 2, four-letter words, for this and all below.
     [Fact]
     public void Cons_tells_of_sessions_and_their_last_requests()
     {

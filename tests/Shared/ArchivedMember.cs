@@ -5,7 +5,7 @@ using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Akka.Zab.Tests.Archive;
+namespace Akka.Zab.Testing;
 
 /// <summary>A tree and a journal in memory, with an archive whose writer is stepped by the test.</summary>
 internal sealed class ArchivedMember : IArchiveJournal, IDisposable

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Akka.Zab.Recipes.Tests.Processes;
+namespace Akka.Zab.Testing;
 
 /// <summary>How a network may treat those who talk through it.</summary>
 internal enum Fault

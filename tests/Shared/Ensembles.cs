@@ -1,6 +1,6 @@
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Recipes.Tests;
+namespace Akka.Zab.Testing;
 
 /// <summary>How a client of a test reaches a server, and which.</summary>
 public enum Via

@@ -1,4 +1,6 @@
-namespace Akka.Zab.Client.Tests;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Testing;
 
 /// <summary>One request of each kind that clients send, every field with a value that is not its default.</summary>
 internal static class RequestSamples

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 
-namespace Akka.Zab.Extensions.Tests;
+namespace Akka.Zab.Testing;
 
 /// <summary>A fake OpenTelemetry collector on loopback that records the exported metrics.</summary>
 internal sealed class MetricsCollector : IDisposable

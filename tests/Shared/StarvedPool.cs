@@ -1,4 +1,4 @@
-namespace Akka.Zab.Recipes.Tests.Processes;
+namespace Akka.Zab.Testing;
 
 /// <summary>Blocks every thread of this process's pool, and keeps it from growing, until it is disposed.</summary>
 internal sealed class StarvedPool : IDisposable

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Akka.Zab.Client;
 
-namespace Akka.Zab.Client.Tests;
+namespace Akka.Zab.Testing;
 
 /// <summary>What the clients of one chroot have told: other tests of the process have others.</summary>
 internal sealed class TelemetryRecorder : IDisposable

@@ -4,7 +4,7 @@ using Akka.Zab.Server.Tests.Admin;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>One server in this process and a client of it, which the tests of a class share.</summary>
-public sealed class InProcessServer : IAsyncLifetime
+public sealed class ScriptServer : IAsyncLifetime
 {
     AdminServer _server = null!;
 
@@ -29,10 +29,6 @@ public sealed class InProcessServer : IAsyncLifetime
     }
 
     /// <summary>Runs a bash script, in which <c>$ZAB</c> is the program, and returns what it prints.</summary>
-    public async Task<string> RunAsync(string script, int exitCode = 0)
-    {
-        await using var zab = ZabProcess.StartScript(Address, script);
-        Assert.True(await zab.ExitAsync() == exitCode, $"Exit code {await zab.ExitAsync()}: {zab.Output}");
-        return zab.Output.TrimEnd();
-    }
+    public Task<string> RunAsync(string script, int exitCode = 0) =>
+        ZabProcess.RunScriptAsync(Address, exitCode, script);
 }
