@@ -37,9 +37,7 @@ public class ReleasedDataTests
         var shown = await Task.WhenAll(paths.Select(path => ReleasedData.ShowAsync(zab, path)));
         foreach (var (path, line) in paths.Zip(shown))
             Assert.Equal($"{path} {JsonSerializer.Serialize(data.Tree[path])}", $"{path} {line}");
-        Assert.Equal(
-            data.Tree.Keys.Order(StringComparer.Ordinal),
-            (await AllAsync(zab)).Where(path => !path.StartsWith(Fleeting + "/", StringComparison.Ordinal)));
+        Assert.Equal(data.Tree.Keys.Order(StringComparer.Ordinal), await AllAsync(zab));
 
         foreach (var session in data.Sessions)
         {
@@ -63,6 +61,8 @@ public class ReleasedDataTests
         for (var at = 0; at < all.Count; at++)
         {
             var path = all[at];
+            // Its children can expire during the walk.
+            if (path == Fleeting) continue;
             all.AddRange((await zab.GetChildrenAsync(path)).Names.Select(name => $"{path.TrimEnd('/')}/{name}"));
         }
 
