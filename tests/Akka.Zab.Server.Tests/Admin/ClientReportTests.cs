@@ -22,7 +22,7 @@ public sealed class ClientReportTests
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
 
         // Only a few of the port's reads reach the session's actor, so this count needs the direct ones.
-        for (var i = 0; i < 100; i++) await zab.ExistsAsync("/");
+        for (var i = 0; i < 100; i++) await zab.ExistsAsync("/zookeeper");
         Assert.InRange(Assert.Single((await clients.CountRequestsAsync())!).Value, 100, 110);
 
         ServerClients? report = null;
