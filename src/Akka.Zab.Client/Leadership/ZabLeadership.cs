@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Recipes;
 
@@ -89,10 +88,7 @@ public static class ZabLeadership
         ArgumentNullException.ThrowIfNull(candidate);
         var election = new ZabElection(path, id ?? candidate.Path.ToString(), source);
         var (system, context) = (SystemOf(parent), parent as IActorContext);
-        // Akka.TestKit makes its test actor, a top-level system actor, the current one on a test's thread.
-        var caller = InternalCurrentActorCellKeeper.Current is { Self.Path.Elements: not ["system", _] } cell
-            ? cell
-            : null;
+        var caller = CurrentActor.Cell;
         var calls = Calls.GetOrCreateValue(candidate);
         Call latest;
         lock (calls)

@@ -11,9 +11,9 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class AfterMessage : MinimalActorRef
 {
     private readonly IInternalActorRef _actor;
-    private readonly Action _action;
+    private Action? _action;
 
-    private AfterMessage(IInternalActorRef actor, Action action) => (_actor, _action) = (actor, action);
+    private AfterMessage(IInternalActorRef actor) => _actor = actor;
 
     public override ActorPath Path => field ??= _actor.Path / "$after-message";
 
@@ -22,13 +22,15 @@ internal sealed class AfterMessage : MinimalActorRef
     public static void Run(ActorCell actor, Action action)
     {
         var self = (IInternalActorRef)actor.Self;
-        var watched = new AfterMessage(self, action);
+        var watched = new AfterMessage(self);
         actor.SendSystemMessage(new Watch(watched, self));
         actor.SendSystemMessage(new Unwatch(watched, self));
+        // TestActorRef.Receive calls a handler outside its mailbox, so both messages are handled before it has ended.
+        watched._action = action;
     }
 
     public override void SendSystemMessage(ISystemMessage message)
     {
-        if (message is Watch) _action();
+        if (message is Watch) _action?.Invoke();
     }
 }

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Dispatch;
+using Akka.Zab.Client.Actors;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -30,11 +30,12 @@ internal sealed class FlowLocal<T> where T : class
             AfterMessage.Run(actor, () =>
             {
                 if (_entry.Value == entry) _entry.Value = entry.Outer;
+                entry.LeaveThread();
             });
         }
     }
 
-    private static ActorCell? Actor => InternalCurrentActorCellKeeper.Current;
+    private static ActorCell? Actor => CurrentActor.Cell;
 
     private void OnChanged(AsyncLocalValueChangedArgs<Entry?> change)
     {
