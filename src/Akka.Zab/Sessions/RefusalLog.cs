@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
@@ -10,13 +11,14 @@ internal sealed class RefusalLog
     private readonly LimitedLog _limit = new(NoLogger.Instance, TimeProvider.System);
 
     /// <summary>Logs a reply if it is such a refusal. The leader logs quotas and a full tree.</summary>
-    public void Note(Reply reply, SessionOpening client, Func<ILoggingAdapter> log)
+    public void Note(Reply reply, SessionOpening client, IActorContext context)
     {
         var error = reply switch { ErrorReply one => one.Error, MultiReply multi => multi.Error, _ => ZabError.Ok };
         if (Explain(error) is not { } why) return;
         var text = $"A request of session 0x{client.SessionId:x} from {ClientText.Address(client.Remote)} is refused "
             + $"with {error}: {why}.";
-        if (_limit.Admit(why, text, ClientText.Host(client.Remote)) is { } line) log().Warning("{0}", line);
+        if (_limit.Admit(why, text, ClientText.Host(client.Remote)) is { } line)
+            context.GetLogger().Warning("{0}", line);
     }
 
     private static string? Explain(ZabError error) => error switch
