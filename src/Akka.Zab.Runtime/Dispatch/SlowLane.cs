@@ -12,13 +12,8 @@ namespace Akka.Zab.Client.Dispatch;
 /// <param name="maxThreads">The limit of threads; by default, one core is left free. They end when idle.</param>
 internal sealed class SlowLane(string name, int? maxThreads = null)
 {
-    /// <summary>Connections are a crowd if their first steps within one period have more bytes than this.</summary>
-    private const int MaxBypassBytes = 1 << 20;
-
     /// <summary>Up to this many steps of <see cref="EnterNewestFirst"/> run in order of arrival.</summary>
     private const int ShortQueue = 16;
-
-    private const int PeriodsPerSecond = 10;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
@@ -28,9 +23,6 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private readonly LinkedList<Action> _newestFirst = [];
     private int _threads;
     private int _idleThreads;
-    private long _period;
-    private long _demand;
-    private bool _wasCrowded;
 
     /// <summary>Decodes long requests and bursts of reads.</summary>
     public static SlowLane Requests { get; } = new("zab-requests");
@@ -48,29 +40,14 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         get { lock (_lock) return _inOrder.Count + _newestFirst.Count; }
     }
 
-    public TimeProvider Time { get; init; } = TimeProvider.System;
+    public CrowdDetector Crowd { get; init; } = new(TimeProvider.System);
 
     /// <summary>
     /// True if a connection may run one short step on its current thread, which saves waking the lane's. An empty queue
     /// is not enough for that, because it would stay empty while a whole crowd bypasses it.
     /// </summary>
-    /// <param name="bytes">The size of the step.</param>
-    /// <param name="lastPeriod">The period in which the connection was last counted; 0 at first.</param>
-    public bool MayBypass(long bytes, ref long lastPeriod)
-    {
-        lock (_lock)
-        {
-            var period = 1 + (Time.GetTimestamp() / (Time.TimestampFrequency / PeriodsPerSecond));
-            if (period != _period)
-            {
-                _wasCrowded = period == _period + 1 && _demand > MaxBypassBytes;
-                (_period, _demand) = (period, 0);
-            }
-            if (lastPeriod != period) _demand += bytes;
-            lastPeriod = period;
-            return Count == 0 && _demand <= MaxBypassBytes && !_wasCrowded;
-        }
-    }
+    /// <inheritdoc cref="CrowdDetector.IsCrowdedWith" path="/param"/>
+    public bool MayBypass(long bytes, ref long lastPeriod) => !Crowd.IsCrowdedWith(bytes, ref lastPeriod) && Count == 0;
 
     /// <summary>
     /// Queues a step, which must not wait for the network. A connection's step catches its own faults. Any other fault

@@ -31,7 +31,7 @@ public class SlowLaneTests
     [Fact]
     public void Handshakes_that_wait_for_the_network_delay_no_others()
     {
-        var (lane, begun) = (new SlowLane("manual", maxThreads: 0) { Time = new FakeTimeProvider() }, 0);
+        var (lane, begun) = (new SlowLane("manual", maxThreads: 0), 0);
 
         for (var i = 0; i < 400; i++)
         {
@@ -81,7 +81,7 @@ public class SlowLaneTests
     public void A_few_connections_bypass_an_empty_lane_but_a_crowd_does_not()
     {
         var time = new FakeTimeProvider();
-        var (lane, connections) = (new SlowLane("manual", maxThreads: 0) { Time = time }, new long[1000]);
+        var (lane, connections) = (new SlowLane("manual", maxThreads: 0) { Crowd = new(time) }, new long[1000]);
         int Bypassing(int count, int bytes = 64 << 10) =>
             Enumerable.Range(0, count).Count(i => lane.MayBypass(bytes, ref connections[i]));
 
