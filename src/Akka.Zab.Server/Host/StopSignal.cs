@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Akka.Zab.Server.Host.Logs;
 
@@ -44,6 +45,20 @@ internal sealed class StopSignal : IDisposable
         { IsBackground = true, Name = "standard input" };
         thread.Start();
     }
+
+    /// <summary>
+    /// Kills the process if it outlives an unhandled exception. The runtime exits only after it has written to standard
+    /// error, and while that blocks, the server would keep serving.
+    /// </summary>
+    public static void EnsureExitAfterCrash() => AppDomain.CurrentDomain.UnhandledException += static (_, _) =>
+    {
+        var crashed = Thread.CurrentThread;
+        new Thread(() =>
+        {
+            crashed.Join(3 * OutputTimeout);
+            Process.GetCurrentProcess().Kill();
+        }).Start();
+    };
 
     public void Dispose()
     {

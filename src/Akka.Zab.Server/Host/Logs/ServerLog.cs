@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Event;
 
 namespace Akka.Zab.Server.Host.Logs;
@@ -17,7 +16,6 @@ internal static class ServerLog
         var file = named ?? settings.File;
         if (file.Length > 0) Console.SetOut(new LogWriter(Open(file, settings, dataFolder)));
         if (settings.IsJson) Console.SetOut(new JsonLines(Console.Out, TimeProvider.System));
-        AppDomain.CurrentDomain.UnhandledException += EnsureExit;
         // The runtime reports a fatal exception only as plain text on standard error.
         if (file.Length > 0 || settings.IsJson) AppDomain.CurrentDomain.UnhandledException += LogUnhandled;
     }
@@ -28,17 +26,6 @@ internal static class ServerLog
         var logging = new Thread(() => Console.WriteLine(entry));
         logging.Start();
         logging.Join(StopSignal.OutputTimeout);
-    }
-
-    // The runtime exits only after it has written to standard error. While that blocks, the server would keep serving.
-    static void EnsureExit(object sender, UnhandledExceptionEventArgs e)
-    {
-        var crashed = Thread.CurrentThread;
-        new Thread(() =>
-        {
-            crashed.Join(3 * StopSignal.OutputTimeout);
-            Process.GetCurrentProcess().Kill();
-        }).Start();
     }
 
     static void LogUnhandled(object sender, UnhandledExceptionEventArgs e) => WriteLast(new Error(
