@@ -69,7 +69,8 @@ internal sealed record ClientView(
             {
                 var isKnown = connected.TryGetValue(session.Id, out var at);
                 var address = isKnown ? at.Client.Remote : "";
-                var name = names.GetValueOrDefault(session.Id) ?? (isKnown ? address : $"session 0x{session.Id:x}");
+                var name = Contender.NameOf(
+                    names.GetValueOrDefault(session.Id) ?? (isKnown ? address : null), session.Id);
                 var hasDetails = at.Client.Logins is not null;
                 var isHidden = hasDetails && !tree.Who.IsSuper;
                 return new ClientView(
