@@ -6,7 +6,7 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// </summary>
 /// <remarks>
 /// Turns are a deficit round robin, whose quantum is the mean size of the other turns' requests. Smaller requests thus
-/// get an equal share of the bytes. A fixed quantum would lengthen every round when all requests are small.
+/// get several places in a turn. A fixed quantum would lengthen every round when all requests are small.
 /// </remarks>
 /// <param name="limit">In bytes. It may be exceeded by one large request, and by one read of each connection.</param>
 /// <param name="overdraft">
