@@ -90,6 +90,16 @@ internal sealed class ServerSystem
     /// <inheritdoc cref="MembershipActor.IsLeavingApplication"/>
     public bool IsLeavingApplication => MembershipActor.IsLeavingApplication(_system);
 
+    /// <summary>
+    /// Cuts a slow leave short. A leaving member must see each gossip before the cluster's leader can act, so it would
+    /// block all others after its process has exited. A downed member blocks nobody.
+    /// </summary>
+    public void DownIfStillLeaving()
+    {
+        var cluster = Cluster.Cluster.Get(_system);
+        if (cluster.SelfMember.Status == Cluster.MemberStatus.Leaving) cluster.Down(cluster.SelfAddress);
+    }
+
     /// <summary>Completes when the server first serves clients.</summary>
     public Task WhenServingAsync(CancellationToken stop) => Zab.Get(_system).WhenServingAsync(stop);
 
