@@ -50,6 +50,7 @@ public sealed class ServiceTests : IDisposable
     }
 
     [ToolFact("/usr/bin/systemd-analyze")]
+    [Trait("Tier", "System")]
     public async Task The_unit_waits_for_the_mounts_of_its_data()
     {
         var config = Path.Combine(_folder, "zab.conf");
