@@ -51,8 +51,15 @@ public sealed class WireReattachTests : ActorTest
         var tls = new SslClientAuthenticationOptions();
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
         using var stop = new CancellationTokenSource();
-        var connecting = ZabClient.ConnectAsync(
-            $"localhost:{port},127.0.0.1:{port}", new ZabClientOptions { Tls = tls, Shuffle = false }, stop.Token);
+        var options = new ZabClientOptions
+        {
+            Tls = tls,
+            Shuffle = false,
+            // Only the listener ends an attempt, however long the TLS library takes to load.
+            AttemptTimeout = TimeSpan.FromHours(1),
+            ConnectTimeout = TimeSpan.FromHours(1),
+        };
+        var connecting = ZabClient.ConnectAsync($"localhost:{port},127.0.0.1:{port}", options, stop.Token);
         var hello = new byte[2048];
         var names = new List<bool>();
         for (var i = 0; i < 2; i++)
