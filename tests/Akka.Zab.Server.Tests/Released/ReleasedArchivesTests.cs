@@ -28,6 +28,9 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.6", "größe=two", "zab.backup")]
     [InlineData("0.6", "größe=two", "history")]
     [InlineData("0.6", "gone=soon größe=one", "history", "--at", "0x100000007")]
+    [InlineData("0.7", "größe=two", "zab.backup")]
+    [InlineData("0.7", "größe=two", "history")]
+    [InlineData("0.7", "gone=soon größe=one", "history", "--at", "0x100000007")]
     public async Task A_backup_and_a_history_are_verified_and_restored(
         string release, string expected, params string[] source)
     {
@@ -47,6 +50,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.4", "digest:digest")]
     [InlineData("0.5", "digest:ann")]
     [InlineData("0.6", "digest:ann")]
+    [InlineData("0.7", "digest:ann")]
     public async Task A_history_keeps_its_authors(string release, string author)
     {
         await ExtractAsync(release);
@@ -60,6 +64,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.4")]
     [InlineData("0.5")]
     [InlineData("0.6")]
+    [InlineData("0.7")]
     public async Task An_export_is_imported(string release)
     {
         await ExtractAsync(release);
