@@ -105,12 +105,13 @@ public class ProgramTests : IDisposable
         "--data", _folder, "--set", "akka.remote.dot-netty.tcp.port=0", "--set", "akka.remote.dot-netty.tcp.hostname=192.0.2.1");
 
     [Fact]
-    public async Task The_version_names_that_of_Akka_NET()
+    public async Task The_version_names_the_commit_and_the_version_of_Akka_NET()
     {
         var (exitCode, output) = await ZabProcess.RunAsync("--version");
         Assert.Equal(0, exitCode);
         Assert.StartsWith(ProgramVersion.Own, output);
         Assert.Matches(@"^\d+\.\d+\.\d+(\+\w+)? on Akka\.NET 1\.\d+\.\d+\s*$", output);
+        if (Path.Exists(Path.Combine(Repository.Folder, ".git"))) Assert.Matches(@"\+[\da-f]{40} ", output);
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Zab.Server.Tests.Manual;
@@ -55,6 +56,7 @@ public sealed class PackagesTests : IDisposable
         Assert.All(
             Directory.GetFiles(Source),
             file => Assert.EndsWith($".{ProgramVersion.Own}", Path.GetFileNameWithoutExtension(file)));
+        if (Path.Exists(Path.Combine(Repository.Folder, ".git"))) Assert.All(_packages, AssertNamesItsCommit);
 
         var tools = Path.Combine(_folder, "tools");
         await DotNet.RunAsync(
@@ -118,6 +120,13 @@ public sealed class PackagesTests : IDisposable
                 Directory.CreateSymbolicLink(Path.Combine(view, package.Name), package.FullName);
         }
         return view;
+    }
+
+    void AssertNamesItsCommit(string id)
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(Source, $"{id}.{ProgramVersion.Own}.nupkg"));
+        using var manifest = new StreamReader(package.GetEntry($"{id}.nuspec")!.Open());
+        Assert.Matches(@" commit=""[\da-f]{40}""", manifest.ReadToEnd());
     }
 
     /// <summary>Compares the notices with the packages from which the runtime loads files.</summary>
