@@ -39,18 +39,35 @@ public sealed class CiScriptTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "format restore build publish test", "test -p:SystemTests=true")]
-    [InlineData("--filter A", "format restore build publish test", "test -p:SystemTests=true --filter A")]
+    [InlineData("", "format restore build publish test", "-p:SystemTests=true")]
+    [InlineData("--filter A", "format restore build test", "-p:SystemTests=true --filter A")]
     [InlineData("format", "format", "--verify-no-changes")]
     [InlineData("build", "restore build", "build --no-restore --verbosity quiet -p:RunAnalyzers=true")]
-    [InlineData("first-tier", "restore build test", "test -p:SystemTests=false")]
+    [InlineData("first-tier", "restore build test", "-p:SystemTests=false")]
     [InlineData("upgrades", "restore build test", "-p:SystemTests=true --filter UpgradeTests")]
-    [InlineData("nemesis --filter A", "restore build publish test", "Nemesis -p:SystemTests=true --filter A")]
+    [InlineData("nemesis", "restore build publish test", "Nemesis -p:SystemTests=true")]
+    [InlineData("nemesis --filter A", "restore build test", "Nemesis -p:SystemTests=true --filter A")]
     public async Task A_part_runs_only_its_steps(string arguments, string steps, string lastCall)
     {
         Assert.Equal(0, (await RunAsync(arguments)).ExitCode);
         Assert.Equal(steps.Split(' '), Calls.Select(call => call.Split(' ')[0]));
         Assert.Contains(lastCall, Calls[^1]);
+    }
+
+    [Fact]
+    public async Task The_times_of_the_steps_and_of_the_ten_slowest_classes_precede_the_last_line()
+    {
+        _clone.Write("results.trx", string.Concat(Enumerable.Range(10, 12).Select(static i => $"""
+            <UnitTestResult testId="1" testName="A.Class{i}.Fact" computerName="a" duration="00:01:{i}.25" />
+            <UnitTestResult testId="2" testName="A.Class{i}.Theory(a: 1.5, b: c.d())" duration="00:00:00.75">
+
+            """)));
+
+        var (_, output) = await RunAsync("");
+
+        Assert.Matches(@"\d s  format\n +\d+ s  restore\n +\d+ s  build\n +\d+ s  publish\n +\d+ s  test\n", output);
+        var classes = string.Concat(Enumerable.Range(12, 10).Reverse().Select(i => $"    {61 + i} s  A.Class{i}\n"));
+        Assert.EndsWith($"Slowest test classes:\n{classes}1 passed, 0 failed, 0 skipped\n", output);
     }
 
     [Fact]
@@ -71,6 +88,7 @@ public sealed class CiScriptTests : IDisposable
             #!/bin/sh
             echo "$*" >>calls
             [ "$1" != test ] || echo "{results}"
+            [ "$1" != test ] || [ ! -f results.trx ] || cp results.trx "$(echo "$3" | cut -d= -f2)_net.trx"
             [ "$1" != "{failing}" ]
             """);
         var script = $"chmod +x bin/* && bin/id >/dev/null && PATH=$PWD/bin:$PATH bash .ci/run {arguments} 2>&1";
