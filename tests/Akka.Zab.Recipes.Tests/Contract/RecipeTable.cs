@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests.Contract;
 
-/// <summary>The rows of <see cref="RecipeContractTests"/>. All znodes are at <see cref="Path"/>.</summary>
+/// <summary>The rows of <see cref="RecipeContract"/>. All znodes are at <see cref="Path"/>.</summary>
 internal static partial class RecipeTable
 {
     public const string Path = "/r";
