@@ -29,6 +29,7 @@ internal abstract class PeerRole(Peer peer) : PeerComponent(peer.Host)
 
     public abstract void Enter();
 
+    /// <summary>The behaviour that the peer becomes in this role.</summary>
     public abstract void Receive(object message);
 
     /// <summary>
