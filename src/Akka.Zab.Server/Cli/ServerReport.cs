@@ -1,11 +1,12 @@
 using System.Globalization;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>What a server says of itself in its answers to <c>srvr</c> and <c>mntr</c>.</summary>
+/// <summary>What a server says of itself in its answers to <c>srvr</c>, <c>mntr</c> and <c>conf</c>.</summary>
 /// <param name="Address">Host and port that were asked.</param>
 /// <param name="Role">leader, follower or observer; <c>not serving</c>, <c>read-only</c>, <c>TLS error</c> or
 /// <c>unreachable</c>.</param>
@@ -18,6 +19,12 @@ internal sealed record ServerReport(string Address, string Role)
 
     /// <summary>The server id; null if it is unknown.</summary>
     public int? Id { get; init; }
+
+    /// <summary>The server's view of the membership; null if it is unknown, or the server is standalone.</summary>
+    public Ensemble? Ensemble { get; init; }
+
+    /// <summary>The line that names the server's data folder; null if it is unknown.</summary>
+    public string? DataFolder { get; init; }
 
     /// <summary>False for ZooKeeper and releases before 0.6, which log the word <c>diag</c> as an error.</summary>
     public bool MayKnowDiag => Failure is null && (Version.Length == 0
@@ -156,6 +163,25 @@ internal sealed record ServerReport(string Address, string Role)
             InheritsAcls = values.Count == 0 ? null : values.ContainsKey("zk_acl_inherit"),
             SyncedFollowers = values.TryGetValue("zk_synced_followers", out var synced) ? Number(synced) : null,
         };
+    }
+
+    /// <summary>Adds the answer to <c>conf</c>.</summary>
+    public ServerReport WithConf(string conf)
+    {
+        var lines = conf.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var id = Line("serverId=")?.Split('=')[1];
+        if (id is null || !EnsembleText.TryParseNumber(id, 0, ServerSet.Greatest, out var number)) return this;
+        var members = string.Join('\n', lines.SkipWhile(static line => line != "membership:").Skip(1));
+        // The version comes last. A truncated list would have smaller quorums.
+        var isComplete = lines[^1].StartsWith("version=", StringComparison.Ordinal);
+        return this with
+        {
+            Id = number,
+            Ensemble = isComplete && EnsembleText.TryParse(members, out var ensemble) ? ensemble : null,
+            DataFolder = Line("dataDir="),
+        };
+
+        string? Line(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal));
     }
 
     static long Number(string? text)

@@ -114,6 +114,7 @@ public class ExampleStartTests
             servers.Hosts, $"{status} --can-stop 1 && ! {status} --can-stop 1 --json --servers {servers.ClientAddress(1)},{servers.ClientAddress(2)}");
         Assert.True(await zab.ExitAsync() == 0, zab.Output);
         Assert.Contains("\"canStop\": false", zab.Output);
+        Assert.DoesNotContain("\"id\"", zab.Output);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class AllClearTests
     public void The_headline_agrees_with_the_servers_that_can_stop(int count, string faults, string ids, string detail)
     {
         var status = Status(count, faults);
-        MemberReport[] members = [.. status.Reports.Select((one, i) => new MemberReport(one, i + 1, Members(count)))];
+        var members = status.Reports.Select((one, i) => one with { Id = i + 1, Ensemble = Members(count) }).ToArray();
 
         var permitted = Enumerable.Range(1, count).Where(id => StopDecision.Decide(id, members, status).CanStop);
 

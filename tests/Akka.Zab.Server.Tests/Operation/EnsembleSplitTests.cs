@@ -33,7 +33,7 @@ public sealed class EnsembleSplitTests
         if (isSplit) Assert.Contains("host1:2181", split);
     }
 
-    static MemberReport Report(int index, string[] traits)
+    static ServerReport Report(int index, string[] traits)
     {
         var members = string.Concat(traits[3].Select((host, i) => $"server.{i + 1}={host}:1:2\n"));
         var report = new ServerReport($"host{index}:2181", traits[0])
@@ -42,6 +42,6 @@ public sealed class EnsembleSplitTests
             Epoch = long.Parse(traits.ElementAtOrDefault(4) ?? "1", CultureInfo.InvariantCulture),
         };
         var membership = members.Length == 0 ? "" : $"membership:\n{members}version=0";
-        return MemberReport.FromConf(report, traits[1] == "0" ? "" : $"serverId={traits[1]}\n{membership}");
+        return report.WithConf(traits[1] == "0" ? "" : $"serverId={traits[1]}\n{membership}");
     }
 }

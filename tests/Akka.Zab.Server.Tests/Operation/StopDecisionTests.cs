@@ -55,7 +55,7 @@ public sealed class StopDecisionTests
         Assert.Equal(canStop, decision.CanStop);
     }
 
-    static MemberReport Report(string members, string[] traits) => MemberReport.FromConf(
+    static ServerReport Report(string members, string[] traits) =>
         new ServerReport($"host{traits[0]}", traits.ElementAtOrDefault(1) switch
         {
             "down" => ServerReport.Unreachable,
@@ -67,8 +67,7 @@ public sealed class StopDecisionTests
             JournalStalledFor = traits[^1] == "stalled" ? TimeSpan.FromSeconds(9) : null,
             Epoch = traits[^1] == "old-epoch" ? 1 : 2,
             SyncedFollowers = traits[^1] == "one-synced" ? 1 : null,
-        },
-        (traits[^1] switch
+        }.WithConf((traits[^1] switch
         {
             "down" or "no-conf" => "",
             "truncated" => $"serverId={traits[0]} membership: {members}",

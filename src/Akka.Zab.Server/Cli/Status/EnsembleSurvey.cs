@@ -29,7 +29,7 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
             var serving = reports.Where(static report => report.Serves).ToArray();
             var needsConf = serving.Length > 1 && Array.Exists(serving, static report => report.EnsembleId == 0);
             var split = EnsembleSplit.Find(await Task.WhenAll(serving.Select(async report =>
-                MemberReport.FromConf(report, needsConf ? (await ConfAsync(report, stop)).Text ?? "" : ""))));
+                report.WithConf(needsConf ? (await ConfAsync(report, stop)).Text ?? "" : ""))));
             if (split is null || isRepeated) return (reports, split);
             await Task.Delay(_confirmationPause, stop);
         }
@@ -43,7 +43,8 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
     public async Task<(StopDecision Decision, ServerReport[] Reports)> DecideStopAsync(int id, CancellationToken stop)
     {
         var members = await MembersAsync(stop);
-        ServerReport[] reports = [.. members.Select(static member => member.Report)];
+        // The released JSON of --can-stop has no ids.
+        ServerReport[] reports = [.. members.Select(static member => member with { Id = null })];
         if (StopDecision.Decide(id, members) is { CanStop: false } refusal) return (refusal, reports);
         return (Decide(await DiagnoseAsync(reports, isSplit: false, status => Decide(status).CanStop, stop)), reports);
 
@@ -67,7 +68,7 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
     /// Collects the input of a <see cref="StopDecision"/>. Under load every follower is slightly behind, so it gets a second to
     /// reach the zxid that the leader had at the start.
     /// </summary>
-    async Task<MemberReport[]> MembersAsync(CancellationToken stop)
+    async Task<ServerReport[]> MembersAsync(CancellationToken stop)
     {
         var reports = await ReportsAsync(stop);
         var target = reports.FirstOrDefault(static report => report.Leads)?.Zxid;
@@ -78,9 +79,9 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
                 await Task.Delay(_catchUpPause, stop);
                 report = await ServerReport.AskAsync(report.Address, tls, timeout, stop);
             }
-            if (!report.Serves) return new MemberReport(report);
+            if (!report.Serves) return report;
             var conf = await ConfAsync(report, stop);
-            return conf.Text is null ? new MemberReport(ServerReport.Failed(report.Address, conf)) : MemberReport.FromConf(report, conf.Text);
+            return conf.Text is null ? ServerReport.Failed(report.Address, conf) : report.WithConf(conf.Text);
         }));
     }
 

@@ -14,30 +14,32 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     /// <param name="id">The server to stop.</param>
     /// <param name="servers">One report for each address. A follower has caught up if it has reached the zxid in the leader's report.</param>
     /// <param name="status">The diagnosis, which knows the servers' links and disks; null to leave those out.</param>
-    public static StopDecision Decide(int id, IReadOnlyList<MemberReport> servers, EnsembleStatus? status = null)
+    public static StopDecision Decide(int id, IReadOnlyList<ServerReport> servers, EnsembleStatus? status = null)
     {
-        var stalls = ServerReport.DescribeStalls(servers.Select(static server => server.Report));
+        var stalls = ServerReport.DescribeStalls(servers);
         var decision = CheckQuorum(id, servers, status);
         return stalls is null ? decision : decision with { Reason = $"{decision.Reason} {stalls}" };
     }
 
-    static StopDecision CheckQuorum(int id, IReadOnlyList<MemberReport> servers, EnsembleStatus? status)
+    static StopDecision CheckQuorum(int id, IReadOnlyList<ServerReport> servers, EnsembleStatus? status)
     {
-        var leaders = servers.Where(static server => server.Report.Leads).ToArray();
+        var leaders = servers.Where(static server => server.Leads).ToArray();
         if (leaders is not [var leader, ..]) return No("none of the listed servers is the leader. Wait for the election, and list all members in --servers.");
         if (leaders.Any(other => other.Id != leader.Id || EnsembleSplit.AreApart(other, leader)))
             return No("several servers say that they lead. Wait for the election, and list only one ensemble in --servers.");
-        if (leader.Report.Role == "standalone") return No($"{leader.Report.Address} is a standalone server, so no other can take over.");
-        if (leader.Ensemble is not { } ensemble) return No($"the members are unknown, because the leader at {leader.Report.Address} {NoConf}.");
+        if (leader.Role == "standalone")
+            return No($"{leader.Address} is a standalone server, so no other can take over.");
+        if (leader.Ensemble is not { } ensemble)
+            return No($"the members are unknown, because the leader at {leader.Address} {NoConf}.");
         if (ensemble.Find(id) is null && servers.All(server => server.Id != id))
             return No($"it is not a member. The members are {Names(ensemble.Members.Select(static member => member.Id))}.");
 
-        var healthy = servers.Where(server => server.Report.Serves && Defect(server, leader) is null).ToArray();
-        var voters = healthy.Where(static server => server.Report.Role != "observer")
+        var healthy = servers.Where(server => server.Serves && Defect(server, leader) is null).ToArray();
+        var voters = healthy.Where(static server => server.Role != "observer")
             .Select(static server => server.Id!.Value).Where(ensemble.Votes).ToHashSet();
         var followers = voters.Count(voter => voter != leader.Id);
-        if (leader.Report.SyncedFollowers < followers)
-            return No($"the leader is in sync with only {leader.Report.SyncedFollowers} "
+        if (leader.SyncedFollowers < followers)
+            return No($"the leader is in sync with only {leader.SyncedFollowers} "
                 + $"of the {followers} servers that say they follow it.");
 
         voters.Remove(id);
@@ -67,20 +69,22 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     }
 
     /// <summary>Returns why a server that serves does not count; null if it does.</summary>
-    static string? Defect(MemberReport server, MemberReport leader) => server switch
+    static string? Defect(ServerReport server, ServerReport leader) => server switch
     {
-        { Id: null } or { Ensemble: null } => $"{server.Report.Address} {NoConf}",
-        _ when EnsembleSplit.AreApart(server, leader) => $"{server.Report.Address} belongs to another ensemble",
-        { Report.JournalStalledFor: not null } => $"Server {server.Id} cannot write to its journal",
-        _ when server.Report.Epoch != leader.Report.Epoch => $"Server {server.Id} is in epoch {server.Report.Epoch}, and the leader in {leader.Report.Epoch}",
-        _ when server.Report.Zxid < leader.Report.Zxid => $"Server {server.Id} lags at zxid 0x{server.Report.Zxid:x}, behind 0x{leader.Report.Zxid:x}",
+        { Id: null } or { Ensemble: null } => $"{server.Address} {NoConf}",
+        _ when EnsembleSplit.AreApart(server, leader) => $"{server.Address} belongs to another ensemble",
+        { JournalStalledFor: not null } => $"Server {server.Id} cannot write to its journal",
+        _ when server.Epoch != leader.Epoch =>
+            $"Server {server.Id} is in epoch {server.Epoch}, and the leader in {leader.Epoch}",
+        _ when server.Zxid < leader.Zxid =>
+            $"Server {server.Id} lags at zxid 0x{server.Zxid:x}, behind 0x{leader.Zxid:x}",
         _ => null,
     };
 
-    static IEnumerable<string> Notes(IReadOnlyList<MemberReport> servers, MemberReport leader, Ensemble ensemble)
+    static IEnumerable<string> Notes(IReadOnlyList<ServerReport> servers, ServerReport leader, Ensemble ensemble)
     {
         foreach (var server in servers)
-            if (server.Report.Serves && Defect(server, leader) is { } defect) yield return defect;
+            if (server.Serves && Defect(server, leader) is { } defect) yield return defect;
         foreach (var member in ensemble.Members)
         {
             var listed = servers.Count(server => server.Id == member.Id);
