@@ -51,7 +51,7 @@ public abstract class ClientTestKit : ActorTest
     {
         ToClient(new Disconnected(DisconnectReason.NotServing));
         Gateway.ExpectMsg<Connect>();
-        while (Session.ReceiveOne(TimeSpan.FromSeconds(10)) is not Detach)
+        while (Session.ReceiveOne(RemainingOrDefault) is not Detach)
         {
         }
     }

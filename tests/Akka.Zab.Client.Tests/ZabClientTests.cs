@@ -182,7 +182,7 @@ public class ZabClientTests : ClientTestKit
         var after = client.SetDataAsync("/c", [3]);
         Accept();
         await Assert.ThrowsAsync<ConnectionLossException>(() => first);
-        await Assert.ThrowsAsync<ConnectionLossException>(() => second.WaitAsync(TimeSpan.FromSeconds(10)));
+        await Assert.ThrowsAsync<ConnectionLossException>(() => second.WaitAsync(RemainingOrDefault));
         Answer(Receive(1), new DataReply([0], default));
         Assert.Equal([0], (await read).Data!);
         Answer(Receive(1), new StatReply(default));

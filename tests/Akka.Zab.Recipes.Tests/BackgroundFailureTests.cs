@@ -9,8 +9,7 @@ using Lookup = Akka.Discovery.Lookup;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Background loops outlast bad documents, callbacks and connect functions, and log them.</summary>
-public sealed partial class BackgroundFailureTests(Ensembles ensembles)
-    : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private static readonly Acl[] Unreadable = [new(Permissions.Admin, "world", "anyone")];
 

@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>The traffic of recipes. That of lock waiters is in <see cref="Locking.LongQueueTests"/>.</summary>
-public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90))
+public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private const int Small = 25, Steps = 5;
 

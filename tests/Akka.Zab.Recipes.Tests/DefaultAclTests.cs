@@ -6,7 +6,7 @@ using Akka.Zab.Client.Subtrees;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>The default ACL keeps other clients out. Every other test here needs it for <c>acl.deny-open</c>.</summary>
-public class DefaultAclTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class DefaultAclTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(Ensembles.OverTheWire), MemberType = typeof(Ensembles))]
     public async Task A_client_without_the_login_cannot_use_the_znodes_of_recipes_or_missing_parents(Via via)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Registrations whose health check does not return.</summary>
-public class HangingHealthCheckTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class HangingHealthCheckTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>The rules for recipes that are created from sessions, beyond those of the contract test.</summary>
-public sealed class LastingRecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public sealed class LastingRecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private volatile bool _isDown;
     private int _failedConnects;

@@ -5,7 +5,7 @@ using Akka.Zab.Recipes.Tests.Processes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>A recipe's recursive watch beside other watches on its path, which ZooKeeper 3.8 would replace.</summary>
-public class MixedWatchTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class MixedWatchTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(Ensembles.OverTheWire), MemberType = typeof(Ensembles))]
     public async Task A_child_watch_continues_also_after_a_reconnect(Via via)

@@ -5,7 +5,7 @@ using Akka.Zab.Recipes.Tests.Processes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Names that one has and nobody else.</summary>
-public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(All))]
     public async Task A_claimed_name_is_nobody_elses_until_it_is_given_back_and_the_token_grows(Via via)

@@ -8,7 +8,7 @@ namespace Akka.Zab.Recipes.Tests;
 /// What others have fallen into. CURATOR-n is Curator's issue of that number; the others are given with their project.
 /// Watches on what is gone (CURATOR-107), and what a seed of faults does to all of it, are the simulation's affair.
 /// </summary>
-public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     /// <summary>CURATOR-462, CURATOR-315, kazoo #732, zk-ruby #49: the ticket stays, and the lock with it.</summary>
     [Theory, MemberData(nameof(All))]

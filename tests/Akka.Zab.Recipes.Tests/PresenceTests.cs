@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>An ephemeral znode that is recreated when it disappears.</summary>
-public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private const string Path = "/workers/w1";
 

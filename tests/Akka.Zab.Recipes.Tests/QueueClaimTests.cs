@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Queue items that pass from one consumer to the next.</summary>
-public class QueueClaimTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class QueueClaimTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(All))]
     public async Task Acknowledging_an_item_that_is_no_longer_held_throws_and_leaves_the_next_claim(Via via)

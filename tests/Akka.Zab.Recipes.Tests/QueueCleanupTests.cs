@@ -6,7 +6,7 @@ using Akka.Zab.Recipes.Tests.Processes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>A call of a queue that is cancelled or fails leaves no ephemeral znode behind.</summary>
-public class QueueCleanupTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class QueueCleanupTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory]
     [InlineData(false)]

@@ -7,7 +7,7 @@ namespace Akka.Zab.Recipes.Tests;
 /// <summary>
 /// The recipes, each in the shortest form in which it is of use, over both protocols and against both servers.
 /// </summary>
-public class RecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class RecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(All))]
     public async Task A_mutex_goes_from_one_to_the_next_in_order_and_the_token_grows(Via via)

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Tasks share one double barrier object, which is one party.</summary>
-public class SharedBarrierTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class SharedBarrierTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Fact]
     public async Task A_concurrent_entry_is_refused_and_leaves_no_node()

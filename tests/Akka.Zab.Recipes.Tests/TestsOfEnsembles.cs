@@ -7,17 +7,17 @@ namespace Akka.Zab.Recipes.Tests;
 /// Tests with clients of the ensembles that all tests share: below a root of their own, over one way at a time, and ended
 /// when the test has.
 /// </summary>
-public abstract class TestsOfEnsembles(Ensembles ensembles, TimeSpan patience) : IClassFixture<Ensembles>, IAsyncLifetime
+public abstract class TestsOfEnsembles(Ensembles ensembles) : IClassFixture<Ensembles>, IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(patience);
+    private readonly CancellationTokenSource _timeout = new(Patience);
     private readonly List<ZabClient> _clients = [];
 
     public static TheoryData<Via> All => Ensembles.All;
 
-    /// <summary>How long a test may take.</summary>
-    protected TimeSpan Patience => patience;
+    /// <summary>The timeout that ends a test that hangs.</summary>
+    protected static TimeSpan Patience => TimeSpan.FromSeconds(90);
 
-    protected CancellationToken Patient => _patience.Token;
+    protected CancellationToken Patient => _timeout.Token;
 
     protected Ensembles Ensembles => ensembles;
 
@@ -32,7 +32,7 @@ public abstract class TestsOfEnsembles(Ensembles ensembles, TimeSpan patience) :
     public async Task DisposeAsync()
     {
         foreach (var client in _clients) await client.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
         GC.SuppressFinalize(this);
     }
 

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>Recipes remove their watches when they end, and leave those of the session's other users.</summary>
-public class WatchLifetimeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class WatchLifetimeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, MemberData(nameof(All))]
     public async Task Ended_streams_leave_no_watches(Via via)

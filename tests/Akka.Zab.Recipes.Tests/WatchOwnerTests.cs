@@ -6,7 +6,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>The application, recipes and client actors of a session each remove only their own watches.</summary>
-public class WatchOwnerTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class WatchOwnerTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     public static TheoryData<WatchType> Types =>
         [WatchType.Data, WatchType.Children, WatchType.Persistent, WatchType.PersistentRecursive];

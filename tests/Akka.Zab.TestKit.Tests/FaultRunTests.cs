@@ -30,7 +30,8 @@ public class FaultRunTests
                     await Record.ExceptionAsync(() => client.SyncAsync());
                 }
             });
-            foreach (var id in ensemble.ServerIds) Assert.True((await Zab.Get(ensemble.SystemOf(id)).StatusAsync()).Serving);
+            foreach (var id in ensemble.ServerIds)
+                Assert.True((await Convergence.StatusAsync(ensemble.SystemOf(id), TimeSpan.FromSeconds(60))).Serving);
             return (schedule, outcomes);
         }
     }

@@ -19,7 +19,7 @@ internal static class Convergence
             while (true)
             {
                 await Task.WhenAll(members.Select(member => Zab.Get(member).WhenServingAsync(limit.Token)));
-                statuses = await Task.WhenAll(members.Select(member => Zab.Get(member).StatusAsync(limit.Token)));
+                statuses = await Task.WhenAll(members.Select(member => StatusAsync(member, timeout)));
                 if (HaveConverged(statuses)) return;
                 await Task.Delay(10, limit.Token);
             }
@@ -27,6 +27,23 @@ internal static class Convergence
         catch (OperationCanceledException e) when (limit.IsCancellationRequested)
         {
             throw new TimeoutException($"The members do not serve under one leader:\n{string.Join<ZabStatus>('\n', statuses)}", e);
+        }
+    }
+
+    /// <summary>Polls until a member answers, because a busy machine can exceed the timeout of one query.</summary>
+    public static async Task<ZabStatus> StatusAsync(ActorSystem member, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout);
+        while (true)
+        {
+            try
+            {
+                return await Zab.Get(member).StatusAsync(limit.Token);
+            }
+            catch (AskTimeoutException) when (!limit.IsCancellationRequested)
+            {
+                // The next query follows at once.
+            }
         }
     }
 

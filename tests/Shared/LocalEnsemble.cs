@@ -93,7 +93,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     /// <summary>Waits until these servers serve in one epoch, with one of them as their leader.</summary>
     public Task AllServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(id => Servers[id])], Patience);
 
-    public async Task<int> LeaderAsync() => (await Zab.Get(Servers.Values.First()).StatusAsync()).Leader;
+    public async Task<int> LeaderAsync() => (await Convergence.StatusAsync(Servers.Values.First(), Patience)).Leader;
 
     /// <summary>Waits until all running servers serve under one leader, and returns its id.</summary>
     /// <param name="except">The previous leader, which does not count.</param>
@@ -101,7 +101,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     {
         // Convergence cannot be used here, because the leader does not count a removed server as synchronized.
         var statuses = await Poll.ForAsync(
-            () => Task.WhenAll(Servers.Values.Select(system => Zab.Get(system).StatusAsync())),
+            () => Task.WhenAll(Servers.Values.Select(system => Convergence.StatusAsync(system, Patience))),
             all => all[0].Leader != except
                 && all.All(status => status.Serving && (status.Leader, status.Epoch) == (all[0].Leader, all[0].Epoch)),
             Patience, intervalMs: 5);

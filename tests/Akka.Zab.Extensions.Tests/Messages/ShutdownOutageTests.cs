@@ -24,7 +24,8 @@ public sealed class ShutdownOutageTests(OneServer server) : MessageTest(server),
         var (candidate, delay) = (new Probe(Sys), ShutdownDelay.Of(Sys));
         var election = ZabLeadership.Start(Sys, zab, "/e", candidate.Ref);
         await candidate.NextAsync<BecomeLeader>();
-        delay.Limit = TimeSpan.FromSeconds(8);
+        // The termination would time out if it waited for this limit.
+        delay.Limit = TimeSpan.FromHours(1);
 
         // The release is in flight before the shutdown, so the client counts it among its writes.
         var stalled = proxy.StallAt(static bytes => bytes.AsSpan().IndexOf("/e/"u8) >= 0 && bytes is [.., 0xff]);
@@ -37,9 +38,10 @@ public sealed class ShutdownOutageTests(OneServer server) : MessageTest(server),
             await OneServer.UntilAsync(() => zab.State == ConnectionState.Disconnected);
         }
         await Sys.Terminate().WaitAsync(Timeout);
-        zab.Abandon();
 
-        Assert.InRange(delay.Waited, TimeSpan.Zero, delay.Limit / 2);
+        // Terminate also returns when a phase of the shutdown times out.
+        Assert.Null(await Record.ExceptionAsync(() => Sys.WhenTerminated.WaitAsync(Timeout)));
+        zab.Abandon();
     }
 
     [Fact, Trait("Tier", "System")]

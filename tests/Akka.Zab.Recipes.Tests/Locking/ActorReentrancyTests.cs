@@ -4,8 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>A re-entrant mutex treats each message of an actor as a flow of its own, on every dispatcher.</summary>
-public sealed class ActorReentrancyTests(Ensembles ensembles)
-    : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60)), IDisposable
+public sealed class ActorReentrancyTests(Ensembles ensembles) : TestsOfEnsembles(ensembles), IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("reentrancy", """
         pool.type = Dispatcher

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>An operator deletes a znode on which a holder or a waiter depends.</summary>
-public class DeletedNodeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+public class DeletedNodeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Fact]
     public async Task An_upgraded_writer_is_lost_with_its_upgradeable_node()

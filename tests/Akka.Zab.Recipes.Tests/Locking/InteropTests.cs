@@ -8,7 +8,7 @@ namespace Akka.Zab.Recipes.Tests.Locking;
 /// <summary>Which recipes exclude each other on one path, checked against the real Curator and kazoo.</summary>
 [Trait("Tier", "System")]
 public class InteropTests(Ensembles ensembles, OtherClients others)
-    : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90)), IClassFixture<OtherClients>
+    : TestsOfEnsembles(ensembles), IClassFixture<OtherClients>
 {
     [InstalledTheory(OtherClients.Javac, OtherClients.CuratorJar)]
     [InlineData("mutex", "mutex"), InlineData("multi", "mutex"), InlineData("write", "mutex"), InlineData("read", "mutex")]

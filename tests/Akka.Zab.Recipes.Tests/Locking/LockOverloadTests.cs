@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>The short forms of the locks' methods. These tests compile only if no released call is ambiguous.</summary>
-public sealed class LockOverloadTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public sealed class LockOverloadTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Fact]
     public async Task A_mutex_has_the_short_forms()

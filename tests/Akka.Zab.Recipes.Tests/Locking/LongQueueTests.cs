@@ -6,7 +6,7 @@ using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>Queues long enough for their waiters to rely on the client's cache of them.</summary>
-public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90))
+public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private const int Waiters = 150;
 

@@ -5,7 +5,7 @@ using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>Unrelated children, invalid arguments, mismatched settings and blocking callbacks.</summary>
-public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private static readonly string[] Others = ["x", "eu-west-0", "2024-01-00", "job-a-0000000000"];
 

@@ -3,7 +3,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>Which flows a re-entrant mutex admits.</summary>
-public class ReentrancyTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class ReentrancyTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Fact]
     public async Task Parallel_child_tasks_of_the_holder_take_turns()

@@ -7,7 +7,7 @@ using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>Null means that another client holds the lock, and nothing else.</summary>
-public class TimeoutTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(60))
+public class TimeoutTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     public static TheoryData<string> Timed => ["mutex", "reentrant", "read", "write", "semaphore", "multi"];
 

@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Partitions;
 
 /// <summary>The traffic of the coordinating worker. The other workers are only znodes.</summary>
-public class PartitionCostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, OneServer.Patience)
+public class PartitionCostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     [Theory, InlineData(2000, 20), InlineData(2000, 200)]
     public async Task At_ten_times_the_size_the_start_is_linear_and_a_restart_costs_the_same(int count, int workers)

@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests.Partitions;
 
 /// <summary>Partitions on real servers. The simulation tests the default timing.</summary>
-public class PartitionTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, OneServer.Patience)
+public class PartitionTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
     private readonly ConcurrentQueue<PartitionProblem> _problems = [];
     private TimeSpan _gracePeriod = TimeSpan.FromHours(1);
