@@ -38,12 +38,18 @@ internal sealed class ActorCandidacy
 
     public bool HasLeft { get; private set; }
 
+    /// <summary>The instance that made the latest call; null if no actor did.</summary>
+    public ActorInstance? Caller { get; private set; }
+
+    public bool HasCandidateRestarted => Caller is { IsReplaced: true } caller && caller.Cell.Self.Equals(Candidate);
+
     /// <summary>Starts an election actor, which replaces the earlier one. False if the candidacy is over.</summary>
-    public bool TryStart(IActorRef? parent)
+    public bool TryStart(IActorRef? parent, ActorCell? caller)
     {
         lock (_lock)
         {
             if (HasLeft) return false;
+            Caller = caller is null ? null : new ActorInstance(caller);
             var (earlier, call) = (Actor, _call + 1);
             var props = Props.Create(() => new LeadershipActor(this, call, parent)).WithDeploy(Deploy.Local);
             (Actor, _call) = (_system.SystemActorOf(props, $"zab-leadership-{Guid.NewGuid():N}"), call);
@@ -65,15 +71,27 @@ internal sealed class ActorCandidacy
         }
     }
 
-    /// <summary>Ends and begins the current term for the candidate only, whose actors have lost their state.</summary>
-    public void RestartTerm(int call)
+    /// <summary>
+    /// Rejoins if the candidate has restarted too. Otherwise ends and begins the term for the candidate only: its
+    /// children have lost their state, but one may still be working.
+    /// </summary>
+    public void OnChildrenRestarted(int call)
     {
         lock (_lock)
         {
-            if (call != _call || _leading is not { } term) return;
-            Tell(new LostLeadership(Path, term.FencingToken));
-            Tell(term);
+            if (call != _call) return;
+            if (!HasCandidateRestarted)
+            {
+                if (_leading is not { } term) return;
+                Tell(new LostLeadership(Path, term.FencingToken));
+                Tell(term);
+                return;
+            }
+            Caller = new ActorInstance(Caller!.Cell);
+            if (_standing is null) return;
         }
+        Resign(call);
+        Stand(call);
     }
 
     public void Stand(int call)

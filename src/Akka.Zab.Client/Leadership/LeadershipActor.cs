@@ -40,7 +40,7 @@ internal sealed class LeadershipActor(ActorCandidacy candidacy, int call, IActor
                 candidacy.Stand(call);
                 break;
             case Notice.SentinelRestarted:
-                candidacy.RestartTerm(call);
+                candidacy.OnChildrenRestarted(call);
                 break;
             case Notice.SentinelStopped:
                 // A parent that stops never answers. One that restarts answers after its constructor.

@@ -15,16 +15,19 @@ namespace Akka.Zab.Client.Leadership;
 /// <see cref="Resign"/>. Leadership is released after your actor and its children have stopped. The protocol is that of
 /// <see cref="ZabElection"/>, so both can take part in the same election.
 /// <para>
-/// A second call with the same candidate, path, client and id continues the candidacy: the earlier election actor
-/// stops, and a leader receives its <see cref="BecomeLeader"/> again, unless that is still in its mailbox. If a
-/// restarted actor's constructor passes another client, function or id, its earlier candidacy ends without
-/// <see cref="LeadershipOver"/>, and it joins at the end of the queue.
+/// A restart of the candidate ends its term, after the old instance and the children that it stops. If the new instance
+/// calls <c>Start</c>, it joins at the end of the queue. It may first receive its predecessor's
+/// <see cref="LostLeadership"/>, and before that a <see cref="BecomeLeader"/> that was still queued or stashed.
 /// </para>
 /// <para>
-/// A candidacy that was started with a context also follows the supervision of that actor's children. If they are
+/// Any other second call with the same candidate, path, client and id continues the candidacy: the earlier election
+/// actor stops, and a leader receives its <see cref="BecomeLeader"/> again, unless that is still in its mailbox.
+/// </para>
+/// <para>
+/// A candidacy that was started with a context also follows the supervision of that actor's children. If only they are
 /// restarted, a leader receives <see cref="LostLeadership"/> and <see cref="BecomeLeader"/> with its current token. If
 /// they are stopped, as at the actor's own restart, and it does not call <c>Start</c> again, the candidate receives
-/// <see cref="LeadershipOver"/>.
+/// <see cref="LeadershipOver"/>. With an actor system, a restart without another call changes nothing.
 /// </para>
 /// <para>
 /// <see cref="LostLeadership"/> reaches your actor's mailbox without the thread pool. Akka.NET's default dispatcher needs
@@ -96,17 +99,16 @@ public static class ZabLeadership
             calls.RemoveAll(static call => call.Candidacy.HasLeft);
             var earlier = calls.FindAll(call => call.Candidacy.Path == election.Path);
             var same = earlier.Find(call => call.Clients.Equals(clients) && call.Id == id);
-            List<Call> replaced = same is null ? earlier.FindAll(call => call.IsOfEarlierInstance(caller)) : [same];
-            foreach (var call in replaced)
+            foreach (var call in same is null ? earlier.FindAll(static call => call.IsOfEarlierInstance) : [same])
             {
                 calls.Remove(call);
                 caller?.Unwatch(call.Candidacy.Actor);
-                if (call != same) call.Candidacy.Leave(null);
+                if (call != same || call.Candidacy.HasCandidateRestarted) call.Candidacy.Leave(null);
             }
             var candidacy = same?.Candidacy;
-            while (candidacy?.TryStart(context?.Self) != true)
+            while (candidacy?.TryStart(context?.Self, caller) != true)
                 candidacy = new ActorCandidacy(system, election, source, candidate);
-            calls.Add(latest = new Call(candidacy, clients, id, caller, caller?.CurrentEnvelopeId));
+            calls.Add(latest = new Call(candidacy, clients, id));
         }
         var actor = latest.Candidacy.Actor;
         latest.Sentinel = context?.ActorOf(
@@ -123,17 +125,12 @@ public static class ZabLeadership
         return (ExtendedActorSystem)probe.Underlying.System;
     }
 
-    /// <summary>A call of <c>Start</c>, with the actor that made it and that actor's message count.</summary>
-    private sealed record Call(ActorCandidacy Candidacy, object Clients, string? Id, ActorCell? Caller, int? Messages)
+    /// <summary>The latest call of <c>Start</c> for a candidacy.</summary>
+    private sealed record Call(ActorCandidacy Candidacy, object Clients, string? Id)
     {
         public IActorRef? Sentinel { get; set; }
 
-        /// <summary>
-        /// True if the sentinel has stopped, or if the same actor has since had a message, and now runs its constructor
-        /// or a hook.
-        /// </summary>
-        public bool IsOfEarlierInstance(ActorCell? caller) =>
-            Sentinel is ActorRefWithCell { Underlying.IsTerminated: true }
-            || (caller is { CurrentMessage: null } && caller == Caller && caller.CurrentEnvelopeId != Messages);
+        public bool IsOfEarlierInstance =>
+            Sentinel is ActorRefWithCell { Underlying.IsTerminated: true } || Candidacy.Caller is { IsReplaced: true };
     }
 }

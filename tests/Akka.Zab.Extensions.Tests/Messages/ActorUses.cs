@@ -12,7 +12,11 @@ namespace Akka.Zab.Extensions.Tests.Messages;
 /// <param name="Path">A znode that exists, and that no other actor uses.</param>
 /// <param name="Zxid">The transaction that created that znode.</param>
 internal sealed record ActorTools(
-    IActorRef Front, ZabClient Zab, Func<CancellationToken, ValueTask<ZabClient>> Sessions, string Path, long Zxid);
+    IActorRef Front, ZabClient Zab, Func<CancellationToken, ValueTask<ZabClient>> Sessions, string Path, long Zxid)
+{
+    /// <summary>How many znodes an actor that writes creates.</summary>
+    public int Writes { get; init; } = ActorUses.Writes;
+}
 
 internal enum UseKind
 {
@@ -63,9 +67,9 @@ internal static class ActorUses
         ["leadership, system, sessions"] = Leadership(
             static (actor, tools) => ZabLeadership.Start(actor.System, tools.Sessions, tools.Path, actor.Self)),
         ["leadership, context, new id"] = Leadership(static (actor, tools) =>
-            ZabLeadership.Start(actor, tools.Zab, tools.Path, actor.Self, $"{Guid.NewGuid()}"), rejoins: true),
+            ZabLeadership.Start(actor, tools.Zab, tools.Path, actor.Self, $"{Guid.NewGuid()}")),
         ["leadership, system, new lambda"] = Leadership(static (actor, tools) =>
-            ZabLeadership.Start(actor.System, token => tools.Sessions(token), tools.Path, actor.Self), rejoins: true),
+            ZabLeadership.Start(actor.System, token => tools.Sessions(token), tools.Path, actor.Self)),
         ["election"] = Message<BecomeLeader>(
             UseKind.Hold, static (self, tools) => new JoinElection(tools.Path, self),
             nameof(JoinElection), nameof(LeaveElection)),
@@ -101,13 +105,12 @@ internal static class ActorUses
         ["writes by client"] = Write(static (tools, create) => _ = tools.Zab.MultiAsync([create])),
     };
 
-    private static ActorUse Leadership(
-        Action<IActorContext, ActorTools> start, string covers = "", bool rejoins = false) =>
+    private static ActorUse Leadership(Action<IActorContext, ActorTools> start, string covers = "") =>
         new(
             UseKind.Hold, typeof(BecomeLeader), start,
             covers, nameof(LostLeadership), nameof(LeadershipOver), nameof(Resign), nameof(StandAgain))
         {
-            RestartRejoins = rejoins,
+            RestartRejoins = true,
         };
 
     private static ActorUse Message<TConfirmation>(
@@ -120,7 +123,7 @@ internal static class ActorUses
         {
             End = tools =>
             {
-                for (var i = 0; i < Writes; i++)
+                for (var i = 0; i < tools.Writes; i++)
                     send(tools, new Create($"{tools.Path}/", [], Acl.Open, CreateMode.PersistentSequential));
             },
         };

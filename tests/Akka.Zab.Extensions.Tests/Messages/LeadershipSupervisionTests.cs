@@ -39,19 +39,6 @@ public sealed class LeadershipSupervisionTests(OneServer server) : MessageTest(s
         await UntilChildrenAsync("/e", 0);
     }
 
-    [Fact]
-    public async Task An_actor_that_joins_in_its_first_message_keeps_its_term()
-    {
-        var actor = Start(
-            (context, _) => context.Self.Tell((Action<IActorContext>)(self => Join(self)), Sys.DeadLetters));
-        var term = await actor.BegunAsync();
-
-        await actor.RestartAsync();
-
-        Assert.Equal(term, await actor.NextAsync());
-        Assert.Empty(await actor.ReceivedAsync());
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -159,20 +146,16 @@ public sealed class LeadershipSupervisionTests(OneServer server) : MessageTest(s
     }
 
     [Fact]
-    public async Task The_last_instance_of_a_crash_loop_is_told_of_its_term_once()
+    public async Task A_crash_loop_ends_with_one_term_and_its_messages_alternate()
     {
         const int Restarts = 20;
-        IActorRef? election = null;
         var instances = 0;
         var actor = Start((context, _) =>
         {
-            var earlier = election;
-            election = Join(context);
-            // The earlier election actor announces the term before it stops.
-            earlier?.WatchAsync().Wait(Timeout);
+            ZabLeadership.Start(context, Other, "/e", context.Self);
             Interlocked.Increment(ref instances);
         });
-        var term = await actor.BegunAsync();
+        var term = (BecomeLeader)await actor.BegunAsync();
 
         await actor.RunAsync(static context =>
         {
@@ -180,7 +163,31 @@ public sealed class LeadershipSupervisionTests(OneServer server) : MessageTest(s
         });
         await OneServer.UntilAsync(() => Volatile.Read(ref instances) > Restarts);
 
-        Assert.Equal([term], (await actor.ReceivedAsync()).OfType<BecomeLeader>());
+        List<object> told = [term];
+        await OneServer.UntilAsync(async () =>
+        {
+            told.AddRange((await actor.ReceivedAsync()).Where(static one => one is BecomeLeader or LostLeadership));
+            return told is [_, .., BecomeLeader];
+        });
+        Assert.All(told.SkipLast(1).Chunk(2), static pair =>
+            Assert.Equal(new LostLeadership("/e", Assert.IsType<BecomeLeader>(pair[0]).FencingToken), pair[^1]));
+        await UntilChildrenAsync("/e", 1);
+    }
+
+    [Fact]
+    public async Task Repeated_calls_of_one_instance_announce_its_term_once()
+    {
+        IActorRef? election = null;
+        var actor = Start((context, _) => election = Join(context));
+        var term = await actor.BegunAsync();
+
+        await actor.RunAsync(context =>
+        {
+            // The earlier election actor announces the term before it stops.
+            for (var i = 0; i < 20; i++) Interlocked.Exchange(ref election, Join(context)).WatchAsync().Wait(Timeout);
+        });
+
+        Assert.Equal([term], await actor.ReceivedAsync());
     }
 
     private IActorRef Join(IActorContext context) => ZabLeadership.Start(context, Other, "/e", context.Self);

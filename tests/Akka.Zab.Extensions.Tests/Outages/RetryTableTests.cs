@@ -11,8 +11,8 @@ public sealed class RetryTableTests(OneServer server) : IClassFixture<OneServer>
 
     // One column for each of the errors: the API continues (+) or ends with it (x), or it is no failure there (.).
     [Theory]
-    [InlineData("x++xxx", nameof(RetryCase.ElectionOfClientAsync))]
-    [InlineData("+++xxx", nameof(RetryCase.ElectionOfSessionsAsync))]
+    [InlineData("x+++xx", nameof(RetryCase.ElectionOfClientAsync))]
+    [InlineData("++++xx", nameof(RetryCase.ElectionOfSessionsAsync))]
     [InlineData("x+++xx", nameof(RetryCase.LeadershipOfClientAsync))]
     [InlineData("++++xx", nameof(RetryCase.LeadershipOfSessionsAsync))]
     [InlineData("++++xx", nameof(RetryCase.JoinElectionAsync))]
