@@ -51,10 +51,14 @@ internal sealed class Outbox
             if (Stopwatch.GetElapsedTime(start) > MaxFlushTime) return;
     }
 
-    // A router tells its routees on the sender's thread, and a top-level actor has no mailbox until it has started.
-    private static bool MayBlock(ActorRefWithCell actor) => actor.Underlying is not ActorCell
+    private static bool MayBlock(ActorRefWithCell actor) => actor.Underlying switch
     {
-        Mailbox.MessageQueue: IUnboundedMessageQueueSemantics, Props.RouterConfig: NoRouter,
+        // A router tells its routees on the sender's thread, also after it has stopped and dropped its Props.
+        var cell when cell.GetType().Namespace == typeof(Router).Namespace => true,
+        ActorCell { Mailbox.MessageQueue: IUnboundedMessageQueueSemantics } => false,
+        ActorCell { Mailbox.MessageQueue: IBoundedMessageQueueSemantics { PushTimeOut.Ticks: 0 } } => false,
+        // A custom mailbox may block, and a top-level actor has none until it has started.
+        var cell => cell is not ActorCell { IsTerminated: true },
     };
 
     private static bool HasBacklog(IActorRef actor) => All.TryGetValue(actor, out var outbox) && !outbox._isEmpty;
