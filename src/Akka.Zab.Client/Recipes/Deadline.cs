@@ -48,6 +48,8 @@ internal sealed class Deadline : IDisposable
     /// <summary>True once the timeout has passed.</summary>
     public bool IsExpired => _isExpired;
 
+    public bool HasTimeout => _waits is not null;
+
     public static bool IsEndless(TimeSpan timeout) =>
         timeout == Timeout.InfiniteTimeSpan || timeout == TimeSpan.MaxValue;
 

@@ -9,16 +9,19 @@ internal delegate Task<Hold?> LockAttempt(ZabClient zab, Deadline deadline);
 /// </summary>
 internal sealed class Reentry
 {
-    private readonly FlowLocal<Level> _current = new();
+    // All mutexes share this, because a flow never forgets an AsyncLocal, and pays for each one at every await.
+    private static readonly FlowLocal<Level[]> Flow = new();
+
+    /// <summary>For each mutex, the flow's latest acquisition that is not over.</summary>
+    private static IEnumerable<Level> Active => (Flow.Value ?? []).Select(LatestActive).OfType<Level>();
 
     /// <summary>Starts an acquisition. Not asynchronous, because the caller would not see a value set by such a method.</summary>
     /// <param name="take">Acquires the lock from the servers.</param>
     /// <param name="run">Runs an attempt, and again in each further session.</param>
     public Task<Hold?> Begin(LockAttempt take, Func<LockAttempt, Task<Hold?>> run)
     {
-        var previous = _current.Value;
-        while (previous is { IsOver: true }) previous = previous.Previous;
-        var level = _current.Value = new Level(this, previous);
+        var level = new Level(this, Active.FirstOrDefault(active => active.Owner == this));
+        SetCurrent(level);
         return RunAsync();
 
         async Task<Hold?> RunAsync()
@@ -38,8 +41,17 @@ internal sealed class Reentry
     public bool TryAdopt(Hold hold)
     {
         if (hold is not NestedHold nested || nested.Level.Owner != this) return false;
-        _current.Value = nested.Level;
+        SetCurrent(nested.Level);
         return true;
+    }
+
+    private static void SetCurrent(Level level) =>
+        Flow.Value = [.. Active.Where(active => active.Owner != level.Owner), level];
+
+    private static Level? LatestActive(Level? level)
+    {
+        while (level is { IsOver: true }) level = level.Previous;
+        return level;
     }
 
     private static async Task<Hold?> EnterAsync(Level level, LockAttempt take, ZabClient zab, Deadline deadline)
@@ -52,8 +64,25 @@ internal sealed class Reentry
             if (parent.Lock is { IsHeld: true } held) return new NestedHold(held, level.Open(held, parent));
             await deadline.FinishAsync(parent.DismissAsync()).ConfigureAwait(false);
         }
+        if (!deadline.HasTimeout) await ThrowIfBehindLostHoldAsync(level, zab, deadline.Token).ConfigureAwait(false);
         var hold = await take(zab, deadline).ConfigureAwait(false);
         return hold is null ? null : new NestedHold(hold, level.Open(hold, null));
+    }
+
+    /// <summary>A lost hold keeps its znode if the session survives, and its work may still run.</summary>
+    private static async Task ThrowIfBehindLostHoldAsync(Level level, ZabClient zab, CancellationToken token)
+    {
+        for (var outer = level.Previous; outer is not null; outer = outer.Previous)
+        {
+            if (outer is not { IsOver: false, Lock: { IsHeld: false } lost } || lost.Client.Hub != zab.Hub) continue;
+            // A new server may not have applied the znode's deletion yet.
+            await zab.Unordered.SyncAsync(token).ConfigureAwait(false);
+            if (await zab.Unordered.ExistsAsync(lost.Path, false, token).ConfigureAwait(false) is null) continue;
+            if (outer.IsOver) continue;
+            throw new InvalidOperationException(
+                $"This flow has lost its hold {lost.Path}, and would wait behind it forever. "
+                + "Dispose that hold, and then acquire the lock again.");
+        }
     }
 
     /// <summary>

@@ -15,7 +15,8 @@ namespace Akka.Zab.Client.Recipes;
 /// <para>
 /// With re-entrancy, child tasks of the holder get the lock one at a time, but run concurrently with the holder.
 /// Several calls from one flow count as nested, whichever tasks await them. A lost hold admits no nested one: such a
-/// call waits for the lock like any other, and gets a higher fencing token.
+/// call waits for the lock like any other, and gets a higher fencing token. Without a timeout, it throws
+/// <see cref="InvalidOperationException"/> if the lost hold is undisposed and its znode still exists in this session.
 /// </para>
 /// <para>
 /// Each message of an actor starts a new flow. Some dispatchers run on a thread or task that another flow has started.
@@ -77,6 +78,7 @@ public sealed class ZabMutex
     /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
+    /// <exception cref="InvalidOperationException">A nested call would wait behind its flow's lost hold.</exception>
     public Task<Hold> AcquireAsync(CancellationToken cancellation = default) =>
         TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 

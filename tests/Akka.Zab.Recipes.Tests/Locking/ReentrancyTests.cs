@@ -1,4 +1,6 @@
+using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Recipes.Tests.Locking;
 
@@ -47,5 +49,41 @@ public class ReentrancyTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         await (await mutex.AcquireAsync(Patient)).DisposeAsync();
         await inner.DisposeAsync();
         Assert.NotNull(await other.TryAcquireAsync(TimeSpan.Zero, Patient));
+    }
+
+    [Fact]
+    public async Task Each_mutex_of_a_flow_nests_only_in_its_own_hold()
+    {
+        var zab = await Client(Via.Wire);
+        var (a, b) = (new ZabMutex(zab, "/a", reentrant: true), new ZabMutex(zab, "/b", reentrant: true));
+        var (first, second) = (await a.AcquireAsync(Patient), await b.AcquireAsync(Patient));
+
+        Assert.Equal(first.Path, (await a.TryAcquireAsync(Patient))?.Path);
+        Assert.Equal(second.Path, (await b.TryAcquireAsync(Patient))?.Path);
+        Assert.Null(await new ZabMutex(zab, "/a", reentrant: true).TryAcquireAsync(Patient));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_endless_wait_behind_the_flows_lost_hold_throws_until_that_is_gone(bool isDeleted)
+    {
+        var time = new FakeTimeProvider();
+        await using var zab = await ZabClient.ConnectAsync(
+            Ensembles.Address(Via.Wire) + await RootAsync(Via.Wire), DenyOpenServer.Options with { Time = time });
+        var mutex = new ZabMutex(zab, "/m", reentrant: true);
+        await using var outer = await mutex.AcquireAsync(Patient);
+        await zab.ExistsAsync(outer.Path);
+        // The lease ends after half of the timeout, and the session survives.
+        time.Advance(zab.Hub.Lease.SessionTimeout * 0.55);
+        Assert.False(outer.IsHeld);
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => mutex.AcquireAsync(Patient));
+
+        Assert.Null(await mutex.TryAcquireAsync(TimeSpan.Zero, Patient));
+        Assert.Equal([outer.Path], await zab.GetEphemeralsAsync());
+        await (isDeleted ? zab.DeleteAsync(outer.Path) : outer.DisposeAsync().AsTask());
+        await using var next = await mutex.AcquireAsync(Patient);
+        Assert.True(next.FencingToken > outer.FencingToken);
     }
 }
