@@ -23,6 +23,20 @@ public class ContainerTests(ContainerTests.SweepingServer server) : IClassFixtur
     }
 
     [Fact]
+    public async Task A_value_at_a_groups_path_adds_no_member()
+    {
+        await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());
+        var group = new ZabGroup(zab, "/g");
+        await using var member = await group.JoinAsync("a");
+
+        await WriteAsync("value", zab, "/g");
+
+        Assert.NotNull(await zab.ExistsAsync("/g/zab-keep"));
+        Assert.Equal("a", Assert.Single(await group.GetMembersAsync()).Name);
+        Assert.Equal("a", Assert.Single(await group.WatchAsync().FirstAsync()).Name);
+    }
+
+    [Fact]
     public async Task More_first_writes_than_a_connection_has_history_queries_are_all_kept()
     {
         await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());

@@ -75,6 +75,60 @@ public sealed class LastingRecipeTests(Ensembles ensembles) : TestsOfEnsembles(e
     }
 
     [Fact]
+    public async Task A_timeout_during_the_first_connect_names_the_server_and_its_failure()
+    {
+        var (address, time) = ($"127.0.0.1:{FreePorts.One()}", new FakeTimeProvider());
+        var failed = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var failures = 0;
+        var options = new ZabClientOptions
+        {
+            ConnectTimeout = Timeout.InfiniteTimeSpan,
+            OnUnreachable = servers => _ = ++failures > 1 && failed.TrySetResult(servers),
+        };
+        await using var sessions = new ZabSessions(token => ZabClient.ConnectAsync(address, options, token));
+        var timed = new ZabMutex(token => sessions.GetAsync(token), "/m", time: time).TryAcquireAsync(Patience);
+        var reason = await failed.Task.WaitAsync(Patient);
+
+        time.Advance(Patience);
+
+        Assert.Contains(reason, (await Assert.ThrowsAsync<OperationTimeoutException>(() => timed)).Message);
+    }
+
+    [Fact]
+    public async Task Queue_workers_rejoin_after_a_deletion_but_a_locks_waiter_throws()
+    {
+        await using var sessions = Sessions();
+        var (other, queue) = (await Client(Via.Wire), new ZabQueue(sessions, "/a/q"));
+        await using var holder = await new ZabMutex(other, "/a/m").AcquireAsync(Patient);
+        var waiter = new ZabMutex(sessions, "/a/m").AcquireAsync(Patient);
+        var workers = Task.WhenAll(Enumerable.Range(0, 3).Select(_ => queue.TakeAsync(Patient)));
+        await Task.WhenAll(Children(other, "/a/m", 2), Children(other, "/a/q/takers", 3));
+
+        await other.DeleteTreeAsync("/a");
+
+        await Assert.ThrowsAsync<NoNodeException>(() => waiter);
+        for (byte i = 0; i < 3; i++) await queue.EnqueueAsync([i], cancellation: Patient);
+        Assert.Equal([0, 1, 2], (await workers).Select(static item => (int)item.Data[0]).Order());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_standby_rejoins_after_the_election_is_deleted(bool isLasting)
+    {
+        await using var sessions = Sessions();
+        var zab = await Client(Via.Wire);
+        await using var leader = await new ZabElection(zab, "/e", "leader").LeadAsync(Patient);
+        var standby = (isLasting ? new ZabElection(sessions, "/e", "b") : new ZabElection(zab, "/e", "b"))
+            .RunWhileLeadingAsync(static (_, _) => throw new FormatException("The standby leads."), Patient);
+        await Children(zab, "/e", 2);
+
+        await zab.DeleteTreeAsync("/e");
+
+        await Assert.ThrowsAsync<FormatException>(() => standby);
+    }
+
+    [Fact]
     public async Task One_timeout_covers_all_sessions()
     {
         await using var sessions = Sessions();

@@ -9,7 +9,7 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class LastingZnode(ZabClient zab, string path)
 {
     // Curator takes any child for a lock node. This name sorts after the sequence numbers, so it blocks none.
-    private const string Keeper = "zab-keep";
+    public const string Keeper = "zab-keep";
 
     // A server runs this many history queries of a connection at once, and refuses a longer queue.
     private const int MaxQueries = 4;

@@ -52,8 +52,9 @@ internal sealed class SessionSource
         Only is null ? RetryAsync(call, new RetryPolicy(RetryScope.Expiry), cancellationToken) : call(Only);
 
     /// <summary>Runs a wait, and starts it again in each new session, however long an outage lasts.</summary>
-    public Task<T> WaitAsync<T>(Func<ZabClient, Task<T>> wait, CancellationToken cancellationToken) =>
-        Only is null ? RetryAsync(wait, new RetryPolicy(RetryScope.Transient), cancellationToken) : wait(Only);
+    public Task<T> WaitAsync<T>(
+        Func<ZabClient, Task<T>> wait, CancellationToken cancellationToken, RetryScope scope = RetryScope.Transient) =>
+        Only is null ? RetryAsync(wait, new RetryPolicy(scope), cancellationToken) : wait(Only);
 
     /// <summary>Runs a wait for a lock within one timeout for all sessions. The attempt gets the time left.</summary>
     /// <exception cref="OperationTimeoutException">The timeout has passed, and there is no session.</exception>

@@ -92,22 +92,21 @@ public sealed class ZabElection
     /// </param>
     /// <param name="cancellation">Ends the operation.</param>
     /// <remarks>
-    /// Survives a connection loss, and an outage after which the servers still have the session.
+    /// Survives a connection loss, and an outage after which the servers still have the session. A candidate
+    /// whose lock node or path is deleted rejoins.
     /// An exception from <paramref name="work"/> ends the call and is rethrown, unless leadership is lost and it is the
     /// resulting cancellation, a <see cref="SessionExpiredException"/> or, with <see cref="ZabSessions"/>, any
     /// connection error.
     /// </remarks>
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
     /// <exception cref="SessionExpiredException">The session has ended; continue with a new client.</exception>
-    /// <exception cref="NoNodeException">
-    /// The lock node was deleted while waiting. If that happens while leading, the work is cancelled instead.
-    /// </exception>
+    /// <exception cref="NoNodeException">The client's chroot does not exist.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task RunWhileLeadingAsync(
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return RunTermsAsync(WorkAsync, new RetryPolicy(RetryScope.Transient), cancellation);
+        return RunTermsAsync(WorkAsync, new RetryPolicy(RetryScope.Deletion), cancellation);
 
         async Task WorkAsync(Hold lead, CancellationToken stop)
         {

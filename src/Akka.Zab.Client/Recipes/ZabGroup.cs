@@ -110,7 +110,7 @@ public sealed class ZabGroup
     {
         var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
-        var names = ZabClient.Expect<ChildrenReply>(list, _path).Names;
+        var names = ZabClient.Expect<ChildrenReply>(list, _path).Names.Where(IsMember).ToList();
         var replies = await ReadAsync(zab, names, isAll: true, cancellation).ConfigureAwait(false);
         return [.. names.Zip(replies, static (name, data) => data is null ? null : Member(name, data))
             .OfType<GroupMember>()];
@@ -127,7 +127,7 @@ public sealed class ZabGroup
             var changed = await children.ReadAsync(cancellation).ConfigureAwait(false);
             foreach (var name in changed)
                 if (!children.Names.Contains(name)) hasChanged |= members.Remove(name);
-            var present = changed.Where(children.Names.Contains).ToList();
+            var present = changed.Where(children.Names.Contains).Where(IsMember).ToList();
             var replies = await ReadAsync(zab.Persistent, present, isFirst, cancellation).ConfigureAwait(false);
             foreach (var (name, data) in present.Zip(replies))
             {
@@ -141,6 +141,8 @@ public sealed class ZabGroup
             await zab.Persistent.CallAsync(new Exists(_path), cancellation).ConfigureAwait(false);
         }
     }
+
+    private static bool IsMember(string name) => name != LastingZnode.Keeper;
 
     private static GroupMember Member(string name, DataReply data) => new(name, data.Data ?? [], data.Stat.CreatedZxid);
 

@@ -121,15 +121,16 @@ public sealed class ZabQueue
     /// <summary>Waits for an item and takes it.</summary>
     /// <param name="cancellation">Cancels the wait; nothing is taken.</param>
     /// <remarks>
-    /// Survives a connection loss: after reconnecting, the client checks whether it has taken an item.
+    /// Survives a connection loss: after reconnecting, the client checks whether it has taken an item. With sessions,
+    /// it also survives the deletion of the queue; with one client, that can throw <see cref="NoNodeException"/>.
     /// </remarks>
     /// <exception cref="SessionExpiredException">The session has ended; nothing is taken.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read or create the queue.</exception>
     /// <exception cref="ZabMultiException">
     /// The ACLs do not allow this client to take items (<see cref="ZabError.NoAuth"/>).
     /// </exception>
-    public Task<QueueItem> TakeAsync(CancellationToken cancellation = default) =>
-        _source.WaitAsync(zab => new QueueConsumer(zab, _path, _time).TakeAsync(cancellation), cancellation);
+    public Task<QueueItem> TakeAsync(CancellationToken cancellation = default) => _source.WaitAsync(
+        zab => new QueueConsumer(zab, _path, _time).TakeAsync(cancellation), cancellation, RetryScope.Deletion);
 
     /// <summary>Counts the items, including those taken but not yet acknowledged.</summary>
     /// <param name="cancellation">Cancels the wait.</param>

@@ -22,8 +22,9 @@ internal static class ConfigurationValues
     {
         var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
         var sections = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var path in tree.Keys) sections.Add(path[..path.LastIndexOf('/')]);
-        foreach (var (path, znode) in tree)
+        var znodes = tree.Where(static pair => !pair.Key.EndsWith($"/{LastingZnode.Keeper}", StringComparison.Ordinal));
+        foreach (var (path, _) in znodes) sections.Add(path[..path.LastIndexOf('/')]);
+        foreach (var (path, znode) in znodes)
         {
             if (path.Length <= root.Length) continue;
             if (znode.Data is not { Length: > 0 } && sections.Contains(path)) continue;

@@ -91,7 +91,8 @@ internal sealed partial class RegistryCache : IDisposable
             if (changes.Count == 0) await CheckReadableAsync(zab, cancellationToken).ConfigureAwait(false);
             foreach (var (path, _, after) in changes)
             {
-                if (path[Path.Length..].Split('/') is not [_, var service, var id]) continue;
+                if (path[Path.Length..].Split('/') is not [_, var service, var id and not LastingZnode.Keeper])
+                    continue;
                 if (after is null) instances.Remove(path);
                 else if (ZabServiceRegistry.Parse(id, after.Data) is { Address.IsAbsoluteUri: true } instance)
                     instances[path] = (service, instance);
