@@ -176,6 +176,7 @@ public sealed partial class ZabClient
     /// <summary>Waits for the first connection, and shows the credentials of the options.</summary>
     private async Task<ZabClient> OpenAsync(ServerRotation? servers, CancellationToken cancellation)
     {
+        ConnectAttempt.Observe(servers);
         try
         {
             var connected = _hub.FirstConnection.Task.WaitAsync(TimerDelay.OrNever(_options.ConnectTimeout), _options.Time, cancellation);

@@ -26,6 +26,9 @@ namespace Akka.Zab.Client;
 /// <see cref="ZabClientOptions.ConnectTimeout"/>. Servers that were down themselves keep the previous session for
 /// another session timeout, so what it held becomes free only then.
 /// </para>
+/// <para>
+/// If the first attempt to connect fails or takes 10 s, the reason is written to standard error, once.
+/// </para>
 /// </remarks>
 /// <param name="connect">
 /// Opens a session, such as <c>cancellation => ZabClient.ConnectAsync("host1:2181,host2:2181", null, cancellation)</c>.
@@ -33,10 +36,14 @@ namespace Akka.Zab.Client;
 /// </param>
 public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect) : IAsyncDisposable
 {
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(10);
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
+    private readonly ConnectAttempt _attempt = new();
     private ZabClient? _client;
     private Task<ZabClient>? _connecting;
+    private bool _hasTried;
     private Task? _closed;
 
     /// <summary>Creates sessions over ZooKeeper's protocol. The first is opened when it is needed.</summary>
@@ -66,6 +73,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         }
     }
 
+    /// <summary>False if the owner has a log, and reports failures to connect there.</summary>
+    internal bool WarnsOnStandardError { get; init; } = true;
+
     /// <summary>Converts to <see cref="GetAsync"/>, so that recipes that outlive a session accept this object.</summary>
     /// <param name="sessions">The sessions.</param>
     public static implicit operator Func<CancellationToken, ValueTask<ZabClient>>(ZabSessions sessions)
@@ -87,6 +97,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             if (IsAlive(_client)) return ValueTask.FromResult(_client!);
             connecting = _connecting ??= Task.Run(ConnectAsync, CancellationToken.None);
         }
+        ConnectAttempt.Join(_attempt);
         var waiting = connecting.WaitAsync(cancellation);
         // Both tasks are observed, because all callers may have stopped waiting by the time the attempt fails.
         connecting.Forget();
@@ -115,11 +126,24 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         return token => ZabClient.ConnectAsync(connectString, options, token);
     }
 
+    /// <summary>Reports the first attempt, because with wrong settings a lasting recipe waits forever.</summary>
+    private async Task WarnUnlessOpenedAsync(Task opening)
+    {
+        await opening.WaitAsync(WarningDelay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_attempt.Reason is null) await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (opening.IsCompletedSuccessfully || _stop.IsCancellationRequested) return;
+        var reason = opening.Exception?.InnerException?.Message ?? _attempt.Reason ?? "The attempt was cancelled.";
+        Console.Error.WriteLine($"Akka.Zab cannot connect. {reason}");
+    }
+
     private async Task<ZabClient> ConnectAsync()
     {
         try
         {
-            var client = await connect(_stop.Token).ConfigureAwait(false);
+            var opening = _attempt.RunAsync(connect, _stop.Token);
+            if (!Interlocked.Exchange(ref _hasTried, true) && WarnsOnStandardError)
+                await WarnUnlessOpenedAsync(opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var client = await opening.ConfigureAwait(false);
             client.Hub.Outage.ExpectSuccessor();
             lock (_lock)
             {

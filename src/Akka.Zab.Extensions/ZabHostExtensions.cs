@@ -62,10 +62,13 @@ public static class ZabHostExtensions
         var zab = builder.Services.BuildServiceProvider().GetService<IOptionsFactory<ZabOptions>>()?.Create(client);
         if (string.IsNullOrWhiteSpace(zab?.ConnectionString))
         {
+            var add = client.Length == 0 ? "AddZabClient" : $"AddKeyedZabClient(\"{client}\")";
             throw new InvalidOperationException(
-                $"{nameof(AddZabConfiguration)} needs a client with a connection string. Before it, call "
-                + (client.Length == 0 ? "AddZabClient." : $"AddKeyedZabClient(\"{client}\").")
-                + " An embedded member starts after the configuration, so it cannot provide it.");
+                $"{nameof(AddZabConfiguration)} needs a client with a connection string. "
+                + (builder.Services.HasZabClient(client)
+                    ? "This client takes its servers from the actor system, which starts after the configuration. "
+                        + "Set its ConnectionString, or pass the servers to builder.Configuration.AddZab."
+                    : $"Before it, call {add}."));
         }
         builder.Configuration.AddZab(source =>
         {

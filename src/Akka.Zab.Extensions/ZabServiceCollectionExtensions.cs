@@ -163,9 +163,8 @@ public static class ZabServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(name);
         var builder = services.AddOptions<ZabOptions>(name);
-        if (services.Any(service => service.IsKeyedService && Equals(service.ServiceKey, name)
-            && service.ServiceType == typeof(ZabClientProvider)))
-            return builder; // only its options are set, again
+        // A repeated call only sets options.
+        if (services.HasZabClient(name)) return builder;
         services.AddSingleton<IValidateOptions<ZabOptions>>(all => new ZabOptionsValidator(
             name, section, () => all.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == true));
         services.AddKeyedSingleton(name, (all, _) => new LastValidOptions(all, name));
@@ -234,6 +233,9 @@ public static class ZabServiceCollectionExtensions
 
     private static ZabOptions OptionsOf(IServiceProvider all, string name) =>
         all.GetRequiredKeyedService<LastValidOptions>(name).Current;
+
+    internal static bool HasZabClient(this IServiceCollection services, string name) => services.Any(service =>
+        service.IsKeyedService && Equals(service.ServiceKey, name) && service.ServiceType == typeof(ZabClientProvider));
 
     internal static TimeProvider TimeOf(IServiceProvider all) => all.GetService<TimeProvider>() ?? TimeProvider.System;
 }

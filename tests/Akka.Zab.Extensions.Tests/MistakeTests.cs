@@ -71,6 +71,28 @@ public sealed class MistakeTests(OneServer server) : IAsyncLifetime
     }
 
     [Fact]
+    public void Configuration_says_why_a_client_of_the_actor_system_cannot_serve_it()
+    {
+        var builder = OneServer.Builder();
+        builder.Services.AddSingleton(server.System).AddZabClient();
+
+        var failure = Assert.Throws<InvalidOperationException>(() => builder.AddZabConfiguration("/a"));
+
+        Assert.Contains("Set its ConnectionString", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("AddZabClient", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_child_that_keeps_a_container_is_no_key()
+    {
+        await SetAsync("/config/Limit/zab-keep", "");
+
+        _builder.AddZabConfiguration("/config");
+
+        Assert.Equal([new("Limit", "1")], _builder.Configuration.GetSection("Limit").AsEnumerable());
+    }
+
+    [Fact]
     public async Task An_unreadable_key_is_left_out_and_logged()
     {
         await _zab.CreateAsync("/config/Secret", [1], acl: Unreadable);

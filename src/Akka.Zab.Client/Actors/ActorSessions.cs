@@ -21,7 +21,8 @@ internal sealed class ActorSessions
             var client = await connect(cancellationToken).ConfigureAwait(false);
             foreach (var auth in _credentials) Authenticate(client, auth);
             return client;
-        });
+        })
+        { WarnsOnStandardError = false };
     }
 
     public string Servers { get; }

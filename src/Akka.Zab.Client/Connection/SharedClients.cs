@@ -48,10 +48,13 @@ internal sealed class SharedClients : IExtension
         return connect.Length > 0
             ? _sessions.GetOrAdd(
                 (connect, options.SessionTimeout),
-                _ => new ZabSessions(token => ZabClient.ConnectForAsync(_system, connect, options, token)))
+                _ => Create(token => ZabClient.ConnectForAsync(_system, connect, options, token)))
             : _sessions.GetOrAdd(
                 (string.Join(' ', servers), options.SessionTimeout),
-                _ => new ZabSessions(cancellation => ZabClient.ConnectAsync(_system, servers, options, cancellation)));
+                _ => Create(cancellation => ZabClient.ConnectAsync(_system, servers, options, cancellation)));
+
+        static ZabSessions Create(Func<CancellationToken, Task<ZabClient>> open) =>
+            new(open) { WarnsOnStandardError = false };
     }
 
     private Task CloseAsync() => Task.WhenAll(_sessions.Values.Select(static client => client.DisposeAsync().AsTask()));

@@ -43,7 +43,8 @@ internal sealed class TimedSessions(
         Exception? last = null;
         // A connection attempt is shared, so it may have used most of its time before this call.
         var policy = new RetryPolicy(RetryScope.Transient) { IsFatal = IsFatal, Observe = failure => last = failure };
-        var connecting = source.RetryAsync(Task.FromResult, policy, done.Token);
+        var attempt = new ConnectAttempt();
+        var connecting = attempt.RunAsync(token => source.RetryAsync(Task.FromResult, policy, token), done.Token);
         if (connecting.IsCompleted) return await connecting.ConfigureAwait(false);
         connecting.Forget();
         try
@@ -51,7 +52,9 @@ internal sealed class TimedSessions(
             var outage = whenUnreachable(timeLeft, done.Token);
             await Task.WhenAny(connecting, outage).ConfigureAwait(false);
             if (connecting.IsCompleted) return await connecting.ConfigureAwait(false);
-            var reason = await outage.ConfigureAwait(false) is { Length: > 0 } known ? known : last?.Message;
+            var reason = await outage.ConfigureAwait(false) is { Length: > 0 } known
+                ? known
+                : last?.Message ?? attempt.Reason;
             throw new OperationTimeoutException().Because(
                 $"No server could be reached, so it is unknown who holds the lock \"{name}\". {reason}".TrimEnd());
         }

@@ -15,7 +15,8 @@ internal sealed class ZabClientProvider(Func<CancellationToken, Task<ZabClient>>
     private Task? _deferredClose;
 
     /// <summary>One after the other.</summary>
-    public ZabSessions Sessions { get; } = new(cancellation => monitor.FollowAsync(() => connect(cancellation)));
+    public ZabSessions Sessions { get; } =
+        new(cancellation => monitor.FollowAsync(() => connect(cancellation))) { WarnsOnStandardError = false };
 
     /// <summary>The services that must stop before the session ends.</summary>
     public ShutdownOrder ShutdownOrder => LazyInitializer.EnsureInitialized(ref _shutdownOrder, () => new ShutdownOrder(DisposeAsync));

@@ -84,7 +84,7 @@ internal sealed class ZabConfigurationProvider(
 
     private async Task FollowAsync()
     {
-        var sessions = new ZabSessions(ConnectAsync);
+        var sessions = new ZabSessions(ConnectAsync) { WarnsOnStandardError = false };
         await using var _ = sessions.ConfigureAwait(false);
         var policy = new RetryPolicy(RetryScope.All) { Observe = OnFailure };
         await new SessionSource(sessions).RepeatAsync(TakeAllAsync, policy, _stop.Token).ConfigureAwait(false);
