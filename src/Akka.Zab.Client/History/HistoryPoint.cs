@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Akka.Zab.Client;
 
@@ -11,7 +12,18 @@ public readonly record struct HistoryPoint
 {
     private readonly long _zxid;
 
-    private HistoryPoint(long zxid, DateTimeOffset? time) => (_zxid, Time) = (zxid, time);
+    /// <summary>Creates a point from its properties, as a serializer does.</summary>
+    /// <param name="zxid">The zxid, 0 or more; null if the point is a time.</param>
+    /// <param name="time">The time; null if the point is a zxid.</param>
+    /// <exception cref="ArgumentException">Both or neither are given, or the zxid is negative.</exception>
+    [JsonConstructor]
+    public HistoryPoint(long? zxid, DateTimeOffset? time)
+    {
+        if (zxid.HasValue == time.HasValue)
+            throw new ArgumentException("A history point needs either a Zxid or a Time, but not both.");
+        (_zxid, Time) = (zxid ?? 0, time);
+        ArgumentOutOfRangeException.ThrowIfNegative(_zxid, nameof(zxid));
+    }
 
     /// <summary>The zxid; null if the point is a time.</summary>
     public long? Zxid => Time is null ? _zxid : null;
@@ -22,15 +34,11 @@ public readonly record struct HistoryPoint
     /// <summary>Returns the point just after a transaction.</summary>
     /// <param name="zxid">The transaction's zxid; 0 or more.</param>
     /// <exception cref="ArgumentOutOfRangeException">The zxid is negative.</exception>
-    public static HistoryPoint FromZxid(long zxid)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(zxid);
-        return new HistoryPoint(zxid, null);
-    }
+    public static HistoryPoint FromZxid(long zxid) => new(zxid, null);
 
     /// <summary>Returns the point at a time.</summary>
     /// <param name="time">The time. Transactions are stamped in whole milliseconds.</param>
-    public static HistoryPoint FromTime(DateTimeOffset time) => new(0, time);
+    public static HistoryPoint FromTime(DateTimeOffset time) => new(null, time);
 
     /// <summary>
     /// Parses a point as people type it, in any culture: <c>now</c>, <c>10m</c>, <c>1h30m</c>, <c>10 minutes ago</c>,

@@ -58,6 +58,9 @@ public enum UndoReason
 
     /// <summary>Sequence numbers or versions may be handed out again.</summary>
     CounterBehind = 6,
+
+    /// <summary>The znode is restored as a container without a lasting child, which the servers delete again.</summary>
+    EmptyContainer = 7,
 }
 
 /// <summary>A conflict, a skipped znode or a warning of an <see cref="UndoPlan"/>.</summary>

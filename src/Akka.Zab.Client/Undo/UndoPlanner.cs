@@ -33,6 +33,7 @@ internal sealed class UndoPlanner
             .. UndoCounters.Restore(planner._steps, input, planner._warnings)
                 .OrderBy(static step => step.Path, TreeOrder),
         ];
+        planner._warnings.AddRange(EmptyContainers(steps));
         var (writes, to) = (planner._conflicts.Count == 0 ? WritesOf(steps) : [], input.Destination);
         WriteRequest[] transactions = [.. RestoreTransactions.Of(writes, to, input.Now.Zxid)];
         return new UndoPlan
@@ -209,6 +210,24 @@ internal sealed class UndoPlanner
     // Clients delete a quota's empty parents after its limits, in transactions of their own.
     private bool IsQuotaFolder(UndoStep step) =>
         step.Current is null && IsRestoredQuota(step.Path) && _parentsOfCreated.Contains(step.Path);
+
+    /// <summary>Finds the created containers that have only such containers below them.</summary>
+    private static IEnumerable<UndoNote> EmptyContainers(IEnumerable<UndoStep> parentsFirst)
+    {
+        var occupied = new HashSet<string>();
+        foreach (var step in parentsFirst.Where(static step => step.Actions.HasFlag(UndoActions.Create)).Reverse())
+        {
+            if (step.Restored?.Mode != CreateMode.Container || occupied.Contains(step.Path))
+            {
+                occupied.Add(ZnodePath.Parent(step.Path));
+                continue;
+            }
+            yield return new(
+                step.Path, UndoReason.EmptyContainer,
+                "It is a container without a lasting child, so the servers can delete it again at once. "
+                + "To keep its data, create it as a persistent znode instead.");
+        }
+    }
 
     private static UndoNote QuotaStays(HistoryChange change, HistoryPosition to) => new(
         ZnodePath.Parent(change.Path), UndoReason.Reserved,

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
 using Akka.Zab.TestKit;
 
 namespace Akka.Zab.Tests.Undo;
@@ -33,6 +34,22 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         Assert.Equal(1, plan.TransactionCount);
         Assert.Equal([($"{_root}/lock", UndoReason.Ephemeral)], Notes(plan.Skipped));
         Assert.Equal(0, (await _zab.PlanUndoAsync(_root, then)).TransactionCount);
+    }
+
+    [Fact]
+    public async Task Containers_that_would_be_deleted_again_get_a_warning()
+    {
+        await _zab.CreatePathAsync($"{_root}/swept/lock", CreateMode.Container);
+        await _zab.CreateAsync($"{_root}/swept/lock/holder", [], CreateMode.Ephemeral);
+        await _zab.CreatePathAsync($"{_root}/kept", CreateMode.Container);
+        await CreateAsync("/kept/child");
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
+
+        var plan = await _zab.PlanUndoAsync(_root, then);
+
+        Assert.Equal([$"{_root}/swept", $"{_root}/swept/lock"], plan.Warnings.Select(static note => note.Path));
+        Assert.All(plan.Warnings, static note => Assert.Contains("delete it again", note.Message));
     }
 
     [Fact]
