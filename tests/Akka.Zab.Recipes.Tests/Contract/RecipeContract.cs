@@ -28,7 +28,7 @@ public abstract class RecipeContract : IClassFixture<Ensembles>
         _ => null,
     };
 
-    private static TheoryData<string, Form> Cases(Func<RecipeRow, Form, bool> applies)
+    private protected static TheoryData<string, Form> Cases(Func<RecipeRow, Form, bool> applies)
     {
         var cases = new TheoryData<string, Form>();
         foreach (var row in RecipeTable.Rows)

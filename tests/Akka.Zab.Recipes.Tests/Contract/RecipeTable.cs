@@ -56,8 +56,11 @@ internal static partial class RecipeTable
             RunsUserCode = true,
         };
 
-        static async Task<IAsyncDisposable> MutexAsync(ZabMutex it, CancellationToken token) =>
-            await it.AcquireAsync(token);
+        // An async method would hide from its caller's flow what the mutex stores there.
+        static Task<IAsyncDisposable> MutexAsync(ZabMutex it, CancellationToken token) =>
+            AsDisposableAsync(it.AcquireAsync(token));
+
+        static async Task<IAsyncDisposable> AsDisposableAsync(Task<Hold> acquiring) => await acquiring;
     }
 
     private static IEnumerable<RecipeRow> Lists()
@@ -240,7 +243,7 @@ internal static partial class RecipeTable
     /// <summary>A row whose call waits for the same call of another client.</summary>
     private static RecipeRow Exclusive<T>(
         string name, Func<dynamic, T> create, Func<T, CancellationToken, Task<IAsyncDisposable>> acquire) =>
-        Row(name, create, async (it, call) => await acquire(it, call.Token)) with
+        Row(name, create, (it, call) => acquire(it, call.Token)!) with
         {
             IsExclusive = true,
             BlockAsync = async round => Release(await acquire(create(round.Other), CancellationToken.None)),
