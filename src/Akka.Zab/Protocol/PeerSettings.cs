@@ -44,6 +44,7 @@ internal sealed record PeerSettings
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
         ReadOnlyAfter = reader.Flag("read-only-mode") ? TimeSpan.FromMilliseconds(Math.Max(2000, tickMs)) : null,
         CommitsEarly = reader.Flag("early-commit"),
+        HasFreshReads = reader.Flag("fresh-reads"),
         StoresAuthors = reader.Flag("history.authors"),
         SkipsAcls = reader.Flag("acl.skip"),
         HoldsConnections = ReadHoldMs(reader) is not null,
@@ -105,7 +106,7 @@ internal sealed record PeerSettings
     /// <summary>The longest such interval.</summary>
     public required TimeSpan MaxNotificationInterval { get; init; }
 
-    /// <summary>When a learner that has had no answer from its leader asks to join once more.</summary>
+    /// <summary>The first interval at which a learner repeats its request to join.</summary>
     public TimeSpan JoinInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
@@ -119,8 +120,11 @@ internal sealed record PeerSettings
     /// <summary>How long a leader that is about to stop waits until a follower can take over.</summary>
     public TimeSpan StopTransferTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whether followers commit their clients' writes as soon as they know that a quorum holds them.</summary>
+    /// <summary>Whether followers commit writes as soon as they know that a quorum holds them.</summary>
     public required bool CommitsEarly { get; init; }
+
+    /// <summary>True if a read waits for a write of its znode that another server may have acknowledged.</summary>
+    public required bool HasFreshReads { get; init; }
 
     /// <summary>Whether batches have <see cref="TxnBatch.Authors"/> on this server.</summary>
     public required bool StoresAuthors { get; init; }

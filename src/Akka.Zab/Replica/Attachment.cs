@@ -4,13 +4,18 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
+/// <param name="Read">The read.</param>
+/// <param name="AfterZxid">The proposal that it waits for; 0 for none.</param>
+/// <param name="Who">The connection's identities when it arrived, so that a later login does not apply to it.</param>
+internal readonly record struct WaitingRead(NumberedRead Read, long AfterZxid, Identities Who);
+
 /// <summary>
 /// What the replica keeps of one connection: what is to be told to its session at the end of the batch in hand, and the
-/// reads that wait for an earlier write of the session or for their turn.
+/// reads that wait for an earlier write of the session, for a proposal, or for their turn.
 /// </summary>
 internal sealed class Attachment(int connection, long sessionId, IActorRef session, Identities who, DirectReads direct)
 {
-    private Queue<NumberedRead>? _waiting;
+    private Queue<WaitingRead>? _waiting;
     private SessionResult[] _results = [];
     private int _count;
     private uint _answered;
@@ -92,14 +97,14 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
         _waiting is { Count: > 0 } || (afterWrite != 0 && (int)(_answered - (uint)afterWrite) < 0);
 
     /// <summary>Keeps a read until the write that it follows is answered, and its turn has come.</summary>
-    public void Wait(in NumberedRead read) => (_waiting ??= new Queue<NumberedRead>()).Enqueue(read);
+    public void Wait(in NumberedRead read, long afterZxid) => (_waiting ??= new()).Enqueue(new(read, afterZxid, Who));
 
     /// <summary>Returns the first waiting read, unless its write is still unanswered.</summary>
-    public bool TryPeekReady(out NumberedRead read)
+    public bool TryPeekReady(out WaitingRead first)
     {
-        read = default;
-        return _waiting is not null && _waiting.TryPeek(out read)
-            && (read.AfterWrite == 0 || (int)(_answered - (uint)read.AfterWrite) >= 0);
+        first = default;
+        return _waiting is not null && _waiting.TryPeek(out first)
+            && (first.Read.AfterWrite == 0 || (int)(_answered - (uint)first.Read.AfterWrite) >= 0);
     }
 
     /// <summary>Removes the first waiting read. The queue of a burst is released, because sessions are many.</summary>

@@ -35,7 +35,7 @@ internal sealed class ReplicaWatches(
     }
 
     /// <summary>Answers a request about watches; returns null for any other.</summary>
-    public Reply? Answer(Attachment attachment, ReadRequest operation, ZnodeTree tree)
+    public Reply? Answer(Attachment attachment, ReadRequest operation, Identities who, ZnodeTree tree)
     {
         var connection = attachment.Connection;
         switch (operation)
@@ -47,7 +47,7 @@ internal sealed class ReplicaWatches(
                 var kind = add.Mode == AddWatchMode.Persistent ? WatchKind.Persistent : WatchKind.Recursive;
                 return Watch(attachment, kind, add.Path) ?? DoneReply.Instance;
             case ResumeWatch resume:
-                return Resume(attachment, resume, tree);
+                return Resume(attachment, resume, who, tree);
             case RemoveWatches remove:
                 return DoneOrNoWatcher(Table.Remove(KindsOf(remove.Type), remove.Path, connection));
             case CheckWatches check:
@@ -64,7 +64,7 @@ internal sealed class ReplicaWatches(
         Table.Add(kind, path, attachment.Connection) ? null : monitor.Refusals.Refuse(attachment, Table);
 
     /// <summary>Queues the missed events and sets the watch, with no commit in between.</summary>
-    private Reply Resume(Attachment attachment, ResumeWatch resume, ZnodeTree tree)
+    private Reply Resume(Attachment attachment, ResumeWatch resume, Identities who, ZnodeTree tree)
     {
         _past.Clear();
         if (!Changes.TryRead(resume.SinceZxid, resume.Path, resume.Mode, _past))
@@ -74,7 +74,7 @@ internal sealed class ReplicaWatches(
         foreach (var (happened, isGone, aclThen) in _past)
         {
             var acl = !isGone && tree.TryGet(happened.Path, out var znode) ? znode.Acl : aclThen;
-            if (AclRules.Permits(acl, Permissions.Read, attachment.Who, rules.DenyOpen))
+            if (AclRules.Permits(acl, Permissions.Read, who, rules.DenyOpen))
                 attachment.Add(0, happened.Zxid, happened);
         }
         return DoneReply.Instance;

@@ -1,19 +1,22 @@
 /* Reply order under early commit: three voters, one epoch, and one transaction in each batch.
    A connection of a follower, the origin, pipelines requests. Their results must reach its replica in order.
+   HELD also comes for another client's write. One read may wait for a proposal, but must not see a later request.
    The third voter is implicit: it may have acknowledged any proposal or ping. */
 #include "common.h"
 #define REQUESTS 3
+#define ZXIDS (REQUESTS + 1)
 
-mtype = { NONE, NO_BARRIER, REFUSED_SYNC_RELEASES };
+mtype = { NONE, NO_BARRIER, REFUSED_SYNC_RELEASES, READ_IS_OVERTAKEN };
 mtype = { PROPOSAL, HELD, COMMIT, ANSWER };
-chan link = [3 * REQUESTS] of { mtype, byte, byte };        /* to the origin: message, zxid, request */
+chan link = [3 * ZXIDS] of { mtype, byte, byte };        /* to the origin: message, zxid, request */
 chan unconfirmed = [REQUESTS + 1] of { byte, byte, bool };  /* ConfirmedAnswers: zxid, request, is a sync */
 chan waiting = [REQUESTS] of { byte, byte };                /* answers that wait for a zxid to be applied */
 
-byte requestAt[REQUESTS + 1];
+byte requestAt[ZXIDS + 1];  /* 0 for the other client */
 byte validated, proposed, leaderDisk, offered, committed, syncs;  /* the leader */
 byte received, originDisk, held, applied, answered;               /* the origin */
-bool sawOldSync;
+bool sawOldSync, hasOtherWritten, hasRead, isReading;
+byte readAfter, readAwaits;  /* FreshReads: the request before the read, and the zxid that was fixed on its arrival */
 hidden byte message, zxid, request, isSync, mustPrecede, i;
 
 inline Release() {
@@ -39,14 +42,20 @@ inline Commit() {
     When(committed > Min(offered, originDisk), link ! COMMIT(committed, 0))
 }
 
-inline Deliver(number) { answered++; assert(number == answered) }
+inline Read() { assert(answered == readAfter); isReading = false; readAfter = 0; readAwaits = 0 }
+
+/* ReplicaActor.ReadOvertaken, and then the result. */
+inline Deliver(number) {
+    When(isReading && answered == readAfter && !Mutated(READ_IS_OVERTAKEN), Read());
+    answered++; assert(number == answered)
+}
 
 inline Apply(upTo) {
     do
     :: waiting ? [eval(applied), _] -> waiting ? _, request; Deliver(request)
     :: else ->
         if
-        :: applied < upTo -> applied++; Deliver(requestAt[applied])
+        :: applied < upTo -> applied++; if :: requestAt[applied] > 0 -> Deliver(requestAt[applied]) :: else fi
         :: else -> break
         fi
     od;
@@ -61,6 +70,10 @@ active proctype Ensemble() {
     :: d_step {
         validated < REQUESTS && syncs == 0 ->
         validated++; proposed++; requestAt[proposed] = validated; link ! PROPOSAL(proposed, 0) }
+    :: d_step { !hasOtherWritten -> hasOtherWritten = true; proposed++; link ! PROPOSAL(proposed, 0) }
+    :: d_step {
+        !hasRead -> hasRead = true; isReading = true; readAfter = validated; readAwaits = Max(held, originDisk) }
+    :: d_step { isReading && answered >= readAfter && applied >= readAwaits -> Read() }
     /* A refusal while an older server is connected. */
     :: d_step { validated < REQUESTS && syncs == 0 -> validated++; unconfirmed ! proposed, validated, false }
     :: d_step { validated < REQUESTS -> validated++; syncs++; unconfirmed ! proposed, validated, true }
@@ -80,6 +93,6 @@ active proctype Ensemble() {
         :: message == COMMIT -> Apply(zxid)
         :: message == ANSWER -> waiting ! zxid, request; Apply(applied)
         fi }
-    :: timeout -> assert(answered == REQUESTS); break
+    :: timeout -> assert(answered == REQUESTS && !isReading); break
     od
 }

@@ -394,7 +394,9 @@ public class BroadcastTests : LeaderTest
             Tell(new TouchSessions([]));
         }
 
-        Confirm(1);
+        var request = Sessions.FishForMessage<ReportTouches>(static _ => true);
+        Tell(new TouchSessions([]) { Request = request });
+        From(1, new PeerPong(Link(1), Number(1), request.Question, []) { Collected = request.Question });
         Assert.Empty(Watched());
         var txn = Assert.Single(TxnCodec.Decode(Given<AppendBatch>().Batch));
         Assert.Equal((Session, 0L), (txn.Header.SessionId, txn.Header.RequestId));

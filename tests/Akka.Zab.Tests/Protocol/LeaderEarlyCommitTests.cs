@@ -1,4 +1,3 @@
-using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
@@ -27,37 +26,17 @@ public sealed class LeaderEarlyCommitTests : LeaderTest
         Acknowledge(1, Write("/a"));
 
         Assert.Equal([typeof(Propose), isEarly ? typeof(Held) : typeof(Commit)], Kinds(1));
-        Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
+        Assert.Equal(leader, Kinds(2).Contains(typeof(Held)));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Every_follower_may_commit_a_delete_early_but_not_the_next_write(bool inMulti)
+    [Fact]
+    public void A_follower_that_is_not_the_origin_commits_early_too()
     {
         ServeSession();
-        Acknowledge(1, Write("/a"));
-        Told(2);
 
-        Acknowledge(2, Write(inMulti ? new Multi([Create("/c"), new Delete("/a")]) : new Delete("/a")));
+        Acknowledge(2, Write("/a"));
+
         Assert.Equal([typeof(Propose), typeof(Held)], Kinds(2));
-
-        Acknowledge(2, Write("/b"));
-        Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
-    }
-
-    [Theory]
-    [InlineData(CreateMode.Ephemeral, true)]
-    [InlineData(CreateMode.Persistent, false)]
-    public void The_end_of_a_session_counts_as_a_delete_if_it_has_ephemerals(CreateMode mode, bool isEarly)
-    {
-        ServeSession();
-        Acknowledge(1, Write(Create("/a") with { Mode = mode }));
-        Told(2);
-
-        Acknowledge(2, Write(new CloseSession()));
-
-        Assert.Equal([typeof(Propose), isEarly ? typeof(Held) : typeof(Commit)], Kinds(2));
     }
 
     [Fact]
@@ -112,12 +91,10 @@ public sealed class LeaderEarlyCommitTests : LeaderTest
         Told(2);
     }
 
-    private long Write(string path) => Write(Create(path));
-
     /// <summary>Server 1 forwards a write, and the leader's journal takes it.</summary>
-    private long Write(WriteRequest write)
+    private long Write(string path)
     {
-        Submit(1, write);
+        Submit(1, Create(path));
         var zxid = Given<AppendBatch>().Batch.LastZxid;
         MakeDurable();
         return zxid;

@@ -86,7 +86,7 @@ internal sealed class Broadcast : PeerComponent
         announced = window.Committed;
         if (TxnCodec.IsReconfig(batch))
             PromoteNewVoters(batch.FirstZxid - 1);
-        var origins = early.TakeOrigins(batch, txns);
+        var origins = early.TakeOrigins(batch);
         foreach (var learner in learners.All)
         {
             if (learner.Votes && learner.Phase >= LearnerPhase.Establishing)
