@@ -1,27 +1,35 @@
 using Akka.Zab.Client;
+using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Checking;
 using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Faults;
 using Akka.Zab.Simulation.Worlds;
+using static Akka.Zab.Simulation.Runs.WorldSteps;
 
 namespace Akka.Zab.Simulation.Runs;
 
 /// <summary>What the short failover must not cost, with the shipped settings.</summary>
 public class CalmEnsembleTests
 {
-    public static TheoryData<string> RecurringFaults => [.. RecurringFault.All.Select(static fault => fault.Name)];
+    public static IEnumerable<object[]> RecurringFaults =>
+        from fault in RecurringFault.All
+        from freezes in (bool[])[false, true]
+        select new object[] { fault.Name, freezes };
 
     [Theory]
     [MemberData(nameof(RecurringFaults))]
-    public void A_dead_session_ends_while_a_fault_recurs(string name)
+    public void A_dead_session_ends_while_a_fault_recurs(string name, bool freezes)
     {
         using var world = Serving();
         new Workload(world, clients: 1, thinkMs: 100) { TimeoutMs = 30_000 }.Start();
-        var plan = new RecurringFaultPlan(world, RecurringFault.All.Single(fault => fault.Name == name), 3_000);
+        var plan = new RecurringFaultPlan(world, RecurringFault.All.Single(fault => fault.Name == name), 3_000)
+        {
+            Freezes = freezes,
+        };
 
         plan.Start();
 
-        world.RunUntil(() => plan.MayStop, TimeSpan.FromSeconds(70), "the end of the dead session");
+        world.RunUntil(() => plan.MayStop, TimeSpan.FromSeconds(freezes ? 85 : 70), "the end of the dead session");
     }
 
     [Theory]
@@ -30,7 +38,7 @@ public class CalmEnsembleTests
     [InlineData(3, 0, 3_100, 3_550)]
     [InlineData(3, 31_000, 300, 750)]
     [InlineData(8, 0, 9_500, 11_500)]
-    public void Each_election_doubles_the_time_to_replace_a_frozen_leader_until_an_epoch_has_lasted(
+    public void Each_needless_election_doubles_the_time_to_replace_a_frozen_leader_until_an_epoch_has_lasted(
         int elections, int calmMs, int atLeastMs, int atMostMs)
     {
         using var world = Serving(elections);
@@ -41,6 +49,36 @@ public class CalmEnsembleTests
         world.RunUntil(() => world.Leader != leader, Run.ServesAgainWithin, "a new leader");
 
         Assert.InRange((world.Now - frozenAt) / 1_000, atLeastMs, atMostMs);
+    }
+
+    [Fact]
+    public void Live_sessions_cause_no_collection_of_reports()
+    {
+        using var world = Serving();
+        var collections = 0;
+        world.Network.OnSent = wire => collections += wire.Message is PeerPing { Collects: true } ? 1 : 0;
+        Array.ForEach(world.Servers, server => Connect(world, server, 4_000));
+
+        Pass(world, 60_000);
+
+        Assert.Equal(0, collections);
+    }
+
+    [Theory]
+    [InlineData("on", true)]
+    [InlineData("off", false)]
+    public void A_setting_decides_whether_reads_wait(string value, bool waits)
+    {
+        using var world = Serving(options: new() { Peers = ZabSettings.Read($"akka.zab.fresh-reads = {value}").Peer });
+        var (writer, reader) = (Connect(world, world.Leader!, 30_000), Connect(world, world.Leader!, 30_000));
+        world.Network.Isolate(world.Leader!);
+        writer.Send(new Create("/a", [], Acl.Open));
+        Pass(world, 5);
+
+        var read = reader.Send(new GetChildren("/"));
+        Pass(world, 5);
+
+        Assert.Equal(waits, !read.IsOver);
     }
 
     [Fact]
@@ -149,41 +187,4 @@ public class CalmEnsembleTests
 
         Assert.Equal(elects, world.Roles.Count > changes);
     }
-
-    /// <summary>Starts three servers, and makes them elect several times in a row.</summary>
-    private static World Serving(int elections = 0, WorldOptions? options = null)
-    {
-        var world = new World(options ?? new WorldOptions { Peers = WorldOptions.Shipped });
-        world.StartAll();
-        Pass(world, 2_000);
-        for (var i = 0; i < elections; i++)
-        {
-            var leader = world.Leader!;
-            leader.Crash();
-            Pass(world, 500);
-            leader.Start();
-            Pass(world, 1_500);
-        }
-
-        Assert.All(world.Servers, static server => Assert.True(server.Serves));
-        return world;
-    }
-
-    private static SimulatedClient Connect(World world, Server server, int timeoutMs)
-    {
-        var client = world.Clients.Add(timeoutMs);
-        client.NextInTurn = server.Id - 1;
-        client.Start();
-        world.RunUntil(() => client.IsConnected, Run.SettlesWithin, "a session");
-        return client;
-    }
-
-    private static void Ask(World world, SimulatedClient client, Request request)
-    {
-        var operation = client.Send(request);
-        world.RunUntil(() => operation.IsOver, Run.ServesAgainWithin, "a reply");
-        Assert.False(operation.Reply is null or ErrorReply, $"{operation.Reply}");
-    }
-
-    private static void Pass(World world, int milliseconds) => world.RunFor(TimeSpan.FromMilliseconds(milliseconds));
 }

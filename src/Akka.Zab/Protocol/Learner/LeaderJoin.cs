@@ -30,6 +30,8 @@ internal sealed class LeaderJoin(
     PartialSnapshot partial, LeaderLink link, AfterDurable afterDurable) : PeerComponent(host)
 {
     private TimeSpan lastProgress = host.Awake;
+    private TimeSpan retryInterval = host.Context.Settings.JoinInterval;
+    private TimeSpan heardBeforeRetry;
     private IncomingSync? sync;
     private long unreportedBytes;
     private long bootstrapId;
@@ -63,6 +65,15 @@ internal sealed class LeaderJoin(
             HasFailover = Settings.Failover is not null,
             JournalLatencyMs = Settings.Failover is null ? 0 : (long)history.Health.Latency.TotalMilliseconds,
         });
+    }
+
+    /// <summary>Starts again. Answers on earlier links are ignored, so an attempt must outlast a round trip.</summary>
+    public void Retry()
+    {
+        if (link.Heard == heardBeforeRetry && retryInterval * 4 <= Settings.SyncTimeout)
+            Host.Timers.StartPeriodicTimer(PeerTimer.JoinAgain, PeerTimer.JoinAgain, retryInterval *= 2);
+        heardBeforeRetry = link.Heard;
+        Start();
     }
 
     /// <summary>Accepts the leader's epoch. Returns why this server cannot follow that leader, or null.</summary>
