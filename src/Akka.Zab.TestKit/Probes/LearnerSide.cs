@@ -17,7 +17,7 @@ internal sealed class LearnerSide(long id, int server, Transactions transactions
         AckEpoch m => new Protocol.AckEpoch(Id, 0, m.CurrentEpoch, m.LastZxid.Value, Counts: !m.AlreadyAccepted),
         AckNewLeader m => new Protocol.AckNewLeader(Id, 0, m.LastZxid.Value),
         Ack m => new Protocol.Ack(Id, 0, m.Zxid.Value),
-        PeerPong => new Protocol.PeerPong(Id, 0, lastPing, []),
+        PeerPong => new Protocol.PeerPong(Id, 0, lastPing, []) { Collected = lastPing },
         ForwardedWrite m => Forward(m),
         _ => throw new InvalidOperationException("it is not a follower's message"),
     };

@@ -40,10 +40,22 @@ internal sealed record LeaveLead;
 internal sealed record LeadIsLeft(int Successor);
 
 /// <summary>
-/// Session registry to peer, at most twice a tick: the clients of these sessions were heard. A follower reports them to
-/// the leader. On the leader the registry says so twice a tick even if it has heard nobody.
+/// Session registry to peer, twice a tick and on request: the clients of these sessions were heard. A follower reports
+/// them to the leader. The leader's registry sends this even if it has heard nobody.
 /// </summary>
-internal sealed record TouchSessions(long[] SessionIds);
+internal sealed record TouchSessions(long[] SessionIds)
+{
+    /// <inheritdoc cref="PeerPong.AgesMs"/>
+    public int[] AgesMs { get; init; } = [];
+
+    /// <summary>The request that this answers; null for none.</summary>
+    public ReportTouches? Request { get; init; }
+}
+
+/// <summary>Peer to session registry: report every client whose request has reached this server by now.</summary>
+/// <param name="Scope">The link or epoch in which pings are numbered, so that a later one ignores the answer.</param>
+/// <param name="Question">The leader's ping.</param>
+internal sealed record ReportTouches(long Scope, long Question);
 
 /// <summary>
 /// Peer to session registry and replica: whether this server serves clients now. Sent at every change.

@@ -35,4 +35,7 @@ internal enum PeerTimer
 
     /// <summary>Looking: the pause after a refused join is over.</summary>
     Refused,
+
+    /// <summary>Leading: a session's exact deadline has come.</summary>
+    Expiry,
 }

@@ -40,12 +40,7 @@ internal sealed class LocalSessions(long tickMs)
     }
 
     /// <summary>The session was heard from. False if it is none of these.</summary>
-    public bool Touch(long sessionId, long nowMs)
-    {
-        if (!_sessions.ContainsKey(sessionId)) return false;
-        _expiry.Touch(sessionId, nowMs);
-        return true;
-    }
+    public bool Touch(long sessionId, long nowMs) => _expiry.Touch(sessionId, nowMs);
 
     /// <summary>The session is closed, or one of the ensemble's from now on.</summary>
     public void Remove(long sessionId)

@@ -22,6 +22,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         public static readonly Beat Instance = new();
     }
 
+    /// <summary>The requests that preceded a <see cref="ReportTouches"/> have had the time to arrive here.</summary>
+    private sealed record ReportDue(ReportTouches Request);
+
     private const int LongestHoldMs = 1000;
 
     private sealed class Client(int connection)
@@ -36,7 +39,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private readonly Dictionary<IActorRef, Client> _clients = [];
     private readonly HashSet<int> _connections = [];
     private readonly Dictionary<long, IActorRef> _established = [];
-    private readonly HashSet<long> _touched = [];
+    private readonly RecentTouches _touched = new();
     private readonly Queue<(AttachClient Attach, long RefuseAtMs)> _held = [];
     private readonly List<long> _expired = [];
     private readonly LocalSessions _local;
@@ -116,6 +119,13 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 break;
             case Beat:
                 OnBeat();
+                break;
+            case ReportTouches request:
+                // After a pause, this message can overtake requests in sockets and in the sessions' mailboxes.
+                Timers.StartSingleTimer(request, new ReportDue(request), _settings.ReportDelay);
+                break;
+            case ReportDue due:
+                _neighbours?.Peer.Tell(_touched.Take(Now()) with { Request = due.Request });
                 break;
             case ServingChanged changed:
                 OnServing(changed);
@@ -296,8 +306,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
 
     private void Touch(long sessionId)
     {
-        var heardUntil = Now() + _settings.TouchEveryMs;
-        if (!_local.Touch(sessionId, heardUntil)) _touched.Add(sessionId);
+        var now = Now();
+        if (!_local.Touch(sessionId, now + _settings.TouchEveryMs)) _touched.Add(sessionId, now);
     }
 
     private void OnBeat()
@@ -314,12 +324,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         _failedRestores.Expire(now);
         _settings.Clients?.Tick();
         if (_local.Count > 0 && _service != Service.None) ExpireLocal(now);
-        // The leader expires sessions at each of these: it must know of all that was heard before.
-        if (_touched.Count == 0 && !_leads) return;
-        var touched = new long[_touched.Count];
-        _touched.CopyTo(touched);
-        _touched.Clear();
-        _neighbours?.Peer.Tell(new TouchSessions(touched));
+        // The leader reads its clock and checks the deadlines at each report.
+        if (!_touched.IsEmpty || _leads) _neighbours?.Peer.Tell(_touched.Take(now));
     }
 
     private void ExpireLocal(long now)

@@ -76,6 +76,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// </summary>
     public int TouchEveryMs => TickMs / ExpiryQueue.TouchesPerTick;
 
+    /// <summary>How long the report before an expiry waits for the requests that this server has received.</summary>
+    public TimeSpan ReportDelay => TimeSpan.FromMilliseconds(Math.Max(1, TickMs / 40));
+
     /// <summary>The subject of the certificate whose owner may do everything; empty for none.</summary>
     public string SuperCertificate { get; init; } = "";
 

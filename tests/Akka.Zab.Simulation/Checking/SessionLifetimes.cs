@@ -12,7 +12,11 @@ namespace Akka.Zab.Simulation.Checking;
 /// From when on there were no faults. Before it a server that hears from a session may be unable to tell the leader.
 /// </param>
 /// <param name="End">When the run ended.</param>
-internal sealed record SessionBounds(long Tick, long Delay, long CalmSince, long End);
+internal sealed record SessionBounds(long Tick, long Delay, long CalmSince, long End)
+{
+    /// <summary>True if a request renews its session however shortly before the timeout it arrives.</summary>
+    public bool IsExact { get; init; }
+}
 
 /// <summary>
 /// No session is ended by the ensemble before its timeout has passed since the leader heard of it, none lives on when
@@ -106,8 +110,9 @@ internal sealed class SessionLifetimes
         var due = known;
         foreach (var moment in MomentsOf(heard, session))
         {
-            // What was said so late that the leader may not have known of it in time counts for nothing.
-            if (moment >= bounds.CalmSince && moment + bounds.Delay < at)
+            // A request after the timeout counts only if the leader must have learned of it before the expiry.
+            var isInTime = bounds.IsExact && moment < due + timeout;
+            if (moment >= bounds.CalmSince && (isInTime || moment + bounds.Delay < at))
                 due = Math.Max(due, moment);
         }
 

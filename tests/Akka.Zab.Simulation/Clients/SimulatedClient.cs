@@ -41,6 +41,7 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
     private int timeoutMs;
     private int xid;
     private int attempt;
+    private bool isFrozen;
 
     public int Id => id;
 
@@ -144,6 +145,9 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
         IsOn = false;
         Leave();
     }
+
+    /// <summary>Sends nothing more by itself, but keeps its connection open.</summary>
+    public void Freeze() => (IsOn, isFrozen) = (false, true);
 
     internal void ServerIsGone(Server server, bool noticed)
     {
@@ -313,7 +317,7 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
     /// <summary>Pings when it has said nothing for long, and gives the server up when that says nothing.</summary>
     private void KeepAlive(ClientLink on)
     {
-        if (link != on)
+        if (link != on || isFrozen)
             return;
         var third = timeoutMs * 1000L / 3;
         if (world.Now - heardAt > third * 2)

@@ -17,6 +17,9 @@ internal sealed class RecurringFaultPlan(World world, RecurringFault fault, int 
 
     public static IEnumerable<string> Goals => RecurringFault.All.Select(Goal);
 
+    /// <summary>True if the dead client's connection stays open, which may renew its session for one timeout.</summary>
+    public bool Freezes { get; init; }
+
     public bool MayStop { get; private set; }
 
     public void Start()
@@ -28,7 +31,10 @@ internal sealed class RecurringFaultPlan(World world, RecurringFault fault, int 
         Later(3_000, () => Strike(0));
         Later(world.Chance.Next(2_500, 12_000), () =>
         {
-            client.Vanish();
+            if (Freezes)
+                client.Freeze();
+            else
+                client.Vanish();
             AwaitExpiry(client.Session);
         });
     }
@@ -55,7 +61,10 @@ internal sealed class RecurringFaultPlan(World world, RecurringFault fault, int 
         var (epochs, periodMs) = (world.Leaders.Count, lengthMs + gapMs);
         // A leader's own pauses do not count towards a timeout.
         var lastEpochMs = 2 * (TimeoutMs + (ExpiryTicks * (int)world.Options.Peers.Tick.TotalMilliseconds));
-        var boundMs = (MaxElections * periodMs) + lastEpochMs;
+        var boundMs = (MaxElections * periodMs) + lastEpochMs + (Freezes ? TimeoutMs : 0);
+        // Necessary elections do not back off while that session counts as alive.
+        if (Freezes)
+            Later(TimeoutMs, () => epochs = world.Leaders.Count);
         world.Commits.OnExpired += expired =>
         {
             if (expired != session)

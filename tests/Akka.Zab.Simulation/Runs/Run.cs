@@ -51,7 +51,8 @@ internal sealed class Run : IDisposable
         if (HasRecurringFault(seed))
         {
             var fault = RecurringFault.All[seed / RecurringEvery % RecurringFault.All.Count];
-            faults = [new RecurringFaultPlan(World, fault, lengthMs: World.Chance.Next(500, 4_000))];
+            var lengthMs = World.Chance.Next(500, 4_000);
+            faults = [new RecurringFaultPlan(World, fault, lengthMs) { Freezes = seed % 3 == 0 }];
             workload = new Workload(World, clients: 2, thinkMs: 200) { TimeoutMs = 30_000, RealClients = 1 };
             return;
         }

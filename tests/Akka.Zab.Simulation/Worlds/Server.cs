@@ -270,6 +270,10 @@ internal sealed class Server : SimulatedServer
             else if (before is { Serving: true })
                 world.Reached(this, CrashPoint.CeasesToServe);
         }
+        else if (message is ReportTouches)
+        {
+            return world.AlterLocal(this, message);
+        }
 
         return IsUp ? message : null;
     }

@@ -232,6 +232,22 @@ public class FollowingTests : FollowerTest
     }
 
     [Fact]
+    public void An_expirys_ping_is_answered_at_once_and_again_after_the_report_of_this_link()
+    {
+        Serve();
+        Tell(new TouchSessions([7]) { AgesMs = [30] });
+        Time.Advance(TimeSpan.FromMilliseconds(20));
+
+        Send(new PeerPing(link, ++sent, 41) { Collects = true });
+
+        Assert.True(Next<PeerPong>(Leader) is { Question: 41, Collected: 0, Touched: [7], AgesMs: [50] });
+        var request = Sessions.FishForMessage<ReportTouches>(static _ => true);
+        Tell(new TouchSessions([8]) { Request = request with { Scope = link - 1 } });
+        Tell(new TouchSessions([9]) { Request = request });
+        Assert.True(Next<PeerPong>(Leader) is { Question: 41, Collected: 41, Touched: [8, 9] });
+    }
+
+    [Fact]
     public void A_pong_returns_the_question_and_brings_the_touched_sessions()
     {
         Serve();

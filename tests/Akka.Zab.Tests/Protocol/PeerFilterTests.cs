@@ -108,6 +108,7 @@ public class PeerFilterTests : LeaderTest
             (link, number) => new Ack(link, number, -1),
             (link, number) => new PeerPong(link, number, long.MaxValue, []),
             (link, number) => new PeerPong(link, number, 1, null!),
+            (link, number) => new PeerPong(link, number, 0, [1]) { AgesMs = [-1] },
             (link, number) => new SyncBatchesTaken(link, number, -5),
             (link, number) => new AckNewLeader(link, number, 7),
             (link, number) => new LeaderInfo(link, number, ProtocolVersion.Current, 1),

@@ -4,6 +4,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Protocol;
 
+/// <summary>Expiry with the margin, which an older learner keeps. The simulation tests the exact deadlines.</summary>
 public class SessionExpiryTests : LeaderTest
 {
     private bool isDeaf;
@@ -12,6 +13,7 @@ public class SessionExpiryTests : LeaderTest
     {
         // Server 1 is silent in some of these tests, and must not be disconnected for it.
         Settings = Settings with { Tick = TimeSpan.FromSeconds(1), SyncLimit = 10_000 };
+        Versions[1] = ProtocolVersion.WithExactExpiry - 1;
         Elect();
         Serve(1);
     }
@@ -170,6 +172,12 @@ public class SessionExpiryTests : LeaderTest
     {
         Time.Advance(Settings.Tick / 2);
         Tell(new TouchSessions(heard));
+        while (Sessions.HasMessages)
+        {
+            if (Sessions.ReceiveOne() is ReportTouches request)
+                Tell(new TouchSessions([]) { Request = request });
+        }
+
         if (!isDeaf && Told(1).OfType<PeerPing>().LastOrDefault() is { } ping)
             From(1, new PeerPong(Link(1), Number(1), ping.Question, []));
     }

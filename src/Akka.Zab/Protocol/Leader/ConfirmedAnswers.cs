@@ -74,7 +74,7 @@ internal sealed class ConfirmedAnswers(
     public bool IsConfirmed(long question) => question <= confirmation.Confirmed;
 
     /// <summary>Pings the learners, and returns the number of the ping.</summary>
-    public long Ping()
+    public long Ping(bool collects = false)
     {
         if (MayBeReplaced())
             return confirmation.Asked + 1;
@@ -82,7 +82,7 @@ internal sealed class ConfirmedAnswers(
         foreach (var learner in learners.All)
         {
             if (learner.Phase > LearnerPhase.Informed)
-                learner.Send(new PeerPing(learner.Link, learner.Next(), question));
+                learner.Send(new PeerPing(learner.Link, learner.Next(), question) { Collects = collects });
         }
 
         ReleaseConfirmed();
@@ -92,7 +92,6 @@ internal sealed class ConfirmedAnswers(
     public void OnPong(LearnerLink learner, long question)
     {
         Claim.Holds(question <= confirmation.Asked, "a pong answers a ping that was sent", question, confirmation.Asked);
-        learner.AnsweredPing = question;
         if (!learner.Votes || learner.Phase < LearnerPhase.Established)
             return;
         confirmation.Answer(learner.Server, question);

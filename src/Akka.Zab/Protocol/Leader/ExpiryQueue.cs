@@ -14,7 +14,7 @@ internal sealed class ExpiryQueue(long tickMs)
     public const int LongestTimeoutMs = 86_400_000;
 
     /// <summary>How often a session says, at most, that its client was heard.</summary>
-    public const int TouchesPerTick = 4;
+    public const int TouchesPerTick = 10;
 
     private struct Entry
     {
@@ -43,16 +43,27 @@ internal sealed class ExpiryQueue(long tickMs)
         Enter(sessionId, entry.Due);
     }
 
-    /// <summary>The session was heard from: it has its full time again. Nothing happens if it is not known.</summary>
-    public void Touch(long sessionId, long nowMs)
+    /// <summary>Gives a session its full timeout again. Returns false if it is not known.</summary>
+    public bool Touch(long sessionId, long nowMs)
     {
         ref var entry = ref CollectionsMarshal.GetValueRefOrNullRef(_sessions, sessionId);
-        if (System.Runtime.CompilerServices.Unsafe.IsNullRef(ref entry)) return;
+        if (System.Runtime.CompilerServices.Unsafe.IsNullRef(ref entry)) return false;
         var due = DueFor(nowMs, entry.TimeoutMs);
-        if (due <= entry.Due) return;
+        if (due <= entry.Due) return true;
         Leave(sessionId, entry.Due);
         entry.Due = due;
         Enter(sessionId, due);
+        return true;
+    }
+
+    /// <summary>The timeout of a known session, in milliseconds.</summary>
+    public int TimeoutOf(long sessionId) => _sessions[sessionId].TimeoutMs;
+
+    public void Clear()
+    {
+        _sessions.Clear();
+        _buckets.Clear();
+        _next = long.MinValue;
     }
 
     /// <summary>Forgets a session.</summary>
@@ -62,10 +73,13 @@ internal sealed class ExpiryQueue(long tickMs)
     }
 
     /// <summary>True if the time of a session is over.</summary>
-    public bool HasDue(long nowMs)
+    public bool HasDue(long nowMs) => FirstDue(nowMs) is not null;
+
+    /// <summary>Returns the earliest deadline up to a time; null if there is none.</summary>
+    public long? FirstDue(long untilMs)
     {
-        while (_sessions.Count > 0 && _next <= nowMs && !_buckets.ContainsKey(_next)) _next += tickMs;
-        return _sessions.Count > 0 && _next <= nowMs;
+        while (_sessions.Count > 0 && _next <= untilMs && !_buckets.ContainsKey(_next)) _next += tickMs;
+        return _sessions.Count > 0 && _next <= untilMs ? _next : null;
     }
 
     /// <summary>
@@ -96,7 +110,7 @@ internal sealed class ExpiryQueue(long tickMs)
         ref var bucket = ref CollectionsMarshal.GetValueRefOrAddDefault(_buckets, due, out _);
         bucket ??= _spare.TryPop(out var spare) ? spare : [];
         bucket.Add(sessionId);
-        if (_next == long.MinValue || due < _next) _next = due;
+        if (_buckets.Count == 1 || due < _next) _next = due;
     }
 
     private void Leave(long sessionId, long due)

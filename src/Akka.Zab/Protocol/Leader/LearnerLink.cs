@@ -79,8 +79,8 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
 
     public TimeSpan ConnectedAt { get; } = now;
 
-    /// <summary>The last ping that it has answered.</summary>
-    public long AnsweredPing { get; set; }
+    /// <summary>The ping for which it still has to report its sessions; 0 for none.</summary>
+    public long AwaitedReport { get; set; }
 
     /// <summary>When it was last heard from, by <see cref="PeerHost.Awake"/>.</summary>
     public TimeSpan Heard { get; set; }

@@ -57,7 +57,8 @@ internal static class MessageCheck
         NewLeader m => OnEpoch(m.Epoch, epoch) ?? OnZxid(m.LastZxid) ?? OnEpoch(m.RecordedSince, epoch),
         AckNewLeader m => OnZxid(m.LastZxid),
         UpToDate m => OnZxid(m.Committed) ?? OnZxid(m.SettledAt),
-        PeerPong m => m.Touched is not null ? null : "the sessions are missing",
+        PeerPong m => m.Touched is null || m.AgesMs is null ? "the sessions are missing"
+            : Array.Exists(m.AgesMs, static age => age < 0) ? "a session's age is negative" : null,
         Heartbeat m => OnTime(m.SentAtMs) ?? OnTime(m.AfterMs) ?? OnTime(m.SuspectAfterMs) ?? OnTime(m.DeposeAfterMs),
         HeartbeatReply m => OnTime(m.JournalLatencyMs)
             ?? (m.SentAtMs == HeartbeatReply.Unasked ? null : OnTime(m.SentAtMs)),

@@ -42,8 +42,9 @@ internal static class MessageText
         PeerAck ack => $"PEER ACK {Of(ack.Zxid)}",
         Commit commit => $"COMMIT {Of(commit.Zxid)}",
         Inform inform => $"INFORM {Of(inform.FirstZxid, inform.LastZxid, inform.Bytes)}",
-        PeerPing ping => $"PING {ping.Question}",
-        PeerPong pong => $"PONG {pong.Question}{Touched(pong.Touched.Length)}",
+        PeerPing ping => $"PING {ping.Question}{(ping.Collects ? ", sessions are due" : "")}",
+        PeerPong pong => $"PONG {pong.Question}{Touched(pong.Touched.Length)}"
+            + (pong.Collected == 0 ? "" : $", complete up to PING {pong.Collected}"),
         Heartbeat heartbeat => heartbeat.Hears ? "HEARTBEAT" : "HEARTBEAT, does not hear the learner",
         HeartbeatReply => "HEARTBEAT REPLY",
         MemoryLimits limits => $"LIMITS tree {limits.TreeBytes} bytes, behind {limits.BehindBytes} bytes",

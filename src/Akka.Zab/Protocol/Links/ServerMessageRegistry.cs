@@ -76,9 +76,12 @@ internal static class ServerMessageRegistry
         Of<Inform>("inform/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))
             { Authors = f.BytesOrNull(m.Authors) }),
-        Of<PeerPing>("ping/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question))),
+        Of<PeerPing>("ping/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question))
+            { Collects = f.Flag(m.Collects) }),
         Of<PeerPong>("pong/1", (f, m) => new(
-            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question), (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))),
+            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question),
+            (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))
+            { AgesMs = (int[])f.List(m.AgesMs, static (f, age) => f.Int32(age)), Collected = f.Int64(m.Collected) }),
         Of<Heartbeat>("heartbeat/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int32(m.AfterMs), f.Int32(m.SuspectAfterMs),
             f.Int32(m.DeposeAfterMs), f.Flag(m.Hears))),
