@@ -203,6 +203,17 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
             KeepLog(id, process);
     }
 
+    /// <summary>Stops a server as a service manager does, starts it again, and waits until all serve.</summary>
+    public async Task RestartAsync(int id)
+    {
+        var process = processes[id];
+        await new Command("/bin/kill", "-TERM", $"{process.Id}").OutputAsync();
+        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        Alive.TryRemove(process, out _);
+        Launch(id);
+        await AllServeAsync();
+    }
+
     /// <summary>Kills the servers: their data is not needed again.</summary>
     public Task StopAsync()
     {

@@ -9,8 +9,10 @@ internal static class SilentLeaderRun
     private static readonly Dictionary<string, int> DefaultFaults =
         new() { ["zab"] = 20, ["etcd"] = 20, ["zookeeper"] = 4 };
 
-    // Akka.Zab waits longer after each election, so by default every fault gets a new ensemble.
+    // Akka.Zab waits longer after an election, so by default every fault gets a new ensemble.
     private static readonly int FaultsInARow = (int)Settings.Number("IN_A_ROW", 1);
+
+    private static readonly bool RestartsFirst = Settings.Number("ROLLING_RESTART", 0) != 0;
 
     /// <param name="arguments">The systems, each as NAME or NAME=FAULTS; all by default.</param>
     /// <param name="network">The servers' network.</param>
@@ -62,6 +64,9 @@ internal static class SilentLeaderRun
             if (faults.Count % FaultsInARow == 0)
             {
                 await ensemble.StartAsync(new Shape { Network = network });
+                // The highest id wins an election, so this order moves the leadership most often.
+                foreach (var id in RestartsFirst ? ensemble.Shape.Ids.Reverse() : [])
+                    await ensemble.RestartAsync(id);
                 using var warmUp = new Writers(ensemble, ensemble.Shape.Ids);
                 await warmUp.WritePastAsync(Task.Delay(TimeSpan.FromSeconds(3)));
             }

@@ -2,7 +2,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Single writes and lock hand-offs, with a delay between the servers and none to the clients.</summary>
+/// <summary>Writes, reads and lock hand-offs, with a delay between the servers and none to the clients.</summary>
 internal static class DelayedWrites
 {
     public static IReadOnlyList<Case> Cases { get; } =
@@ -19,7 +19,8 @@ internal static class DelayedWrites
         {
             Case[] cases = [.. Cases.Where(one => one.Servers == servers && settings.Wants(one.Row.Key))];
             var wantsMutex = servers == 3 && settings.Wants(MutexHandOffs.Key);
-            if (cases.Length == 0 && !wantsMutex)
+            var wantsReads = servers == 3 && StaleReadRows.Delayed.Rows.Any(row => settings.Wants(row.Key));
+            if (cases.Length == 0 && !wantsMutex && !wantsReads)
                 continue;
             var shape = new Shape(servers) { IsRelayed = true };
             using var relay = new DelayRelay(tools, benches.SelectMany(bench => bench.Ensemble.RelayedPorts(shape)));
@@ -39,6 +40,12 @@ internal static class DelayedWrites
             {
                 await relay.SetRoundTripAsync(one.RoundTripMs);
                 await turns.TakeAsync(one.Row.Key, async bench => [(one.Row.Key, await MedianMsAsync(bench, one.AtLeader))]);
+            }
+
+            if (wantsReads)
+            {
+                await relay.SetRoundTripAsync(1);
+                await StaleReadRows.Delayed.RunAsync(turns, TimeSpan.FromSeconds(settings.Seconds));
             }
 
             if (wantsMutex)

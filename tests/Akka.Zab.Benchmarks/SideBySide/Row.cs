@@ -8,7 +8,8 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// <param name="What">What is measured, with its unit.</param>
 /// <param name="HigherIsBetter">Whether more is better.</param>
 /// <param name="Part">The part of the run that measures it.</param>
-internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Part)
+/// <param name="Group">A name that selects it together with similar rows; null for none.</param>
+internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Part, string? Group = null)
 {
     public static IReadOnlyList<Row> All { get; } =
     [
@@ -42,8 +43,9 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("watch", "5,000 watchers notified, ms", Part.Rounds),
         Time("sessions", "5,000 sessions opened, s", Part.Rounds),
         Throughput("lock", "hand-offs of one lock among 9 clients"),
-        new("stale", "immediate reads at another follower that miss a write, %", false, Part.Rounds),
-        new("stale-1ms", "reads at another follower after 1 ms that miss a write, %", false, Part.Rounds),
+        Time("takeover", "holder crashed: from its session timeout to the next holder, ms", Part.Rounds),
+        .. StaleReadRows.OnLoopback.Rows,
+        .. StaleReadRows.Delayed.Rows,
         .. SecuredRows.Rows,
         .. DelayedWrites.Cases.Select(static one => one.Row),
         new(MutexHandOffs.Key, "hand-offs of ZabMutex or Curator, 1 ms round trip, per second", true, Part.Delay),
@@ -66,7 +68,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     ];
 
     /// <summary>The names that select this row on the command line.</summary>
-    public IEnumerable<string> Names => ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Key];
+    public IEnumerable<string> Names => ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key];
 
     /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
     /// <remarks>A single sample says nothing about the noise, so it is never worse.</remarks>

@@ -62,8 +62,13 @@ internal static class ShortRows
         await FloodAsync(turns, "sessions", Sessions(settings), "open_secs");
         await turns.TakeAsync(
             "lock", async bench => [("lock", await ContendedLock.RunAsync(bench.Ensemble.Ports, TimeSpan.FromSeconds(seconds)))]);
-        await StaleReadsAsync(turns, "stale", TimeSpan.Zero);
-        await StaleReadsAsync(turns, "stale-1ms", TimeSpan.FromMilliseconds(1));
+        await StaleReadRows.OnLoopback.RunAsync(turns, TimeSpan.FromSeconds(seconds));
+        foreach (var bench in benches)
+        {
+            await bench.TryAsync(
+                "takeover", () => CrashedHolders.RunAsync(bench.Ensemble, ms => bench.Add("takeover", ms)));
+        }
+
         // Last, because what the creates make stays.
         foreach (var mode in (string[])["ephemeral", "create"])
             await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
@@ -89,9 +94,6 @@ internal static class ShortRows
     private static FormattableString Watchers(Settings settings) => $"-m watch -c {settings.Clients} -w 4 -n {WatchRounds}";
 
     private static FormattableString Sessions(Settings settings) => $"-m sessions -c {settings.Clients} -w 4 -d 0";
-
-    private static Task StaleReadsAsync(Turns turns, string key, TimeSpan pause) => turns.TakeAsync(key, async bench =>
-        [(key, await StaleReads.RunAsync(bench.Ensemble, pause, TimeSpan.FromSeconds(bench.Settings.Seconds)))]);
 
     public static Task FloodAsync(Turns turns, string key, FormattableString load, string result = "ops_per_s") =>
         turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load))[result])]);
