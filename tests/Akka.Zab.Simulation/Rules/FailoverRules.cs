@@ -25,6 +25,8 @@ internal static class FailoverRules
         {
             Participants = 5,
         },
+        new("an outage does not lengthen the rounds", OutageKeepsRoundsShort,
+            Rule.Every(1_000, static server => server.Peer!.Backoff.OnRoundTooShort())),
     ];
 
     private static void StopsDoNotAddUp(World world)
@@ -64,6 +66,14 @@ internal static class FailoverRules
         for (var i = 0; i < 3; i++)
             FreezeLeader(world, absentMs: 2_000);
         Assert.Equal(8, world.Leader!.Peer!.Backoff.Factor);
+    }
+
+    private static void OutageKeepsRoundsShort(World world)
+    {
+        Start(world);
+        world.Network.Isolate(world.Servers[0]);
+        Pass(world, 30_000);
+        Assert.Equal(TimeSpan.FromSeconds(1), world.Servers[0].Peer!.Backoff.ForRound(TimeSpan.FromSeconds(1)));
     }
 
     private static Action<World> ElectsAt(int roundTripMs, int withinSeconds) => world =>
