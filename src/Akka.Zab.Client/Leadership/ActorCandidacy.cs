@@ -21,12 +21,16 @@ internal sealed class ActorCandidacy
     private CancellationTokenSource? _standing;
     private Task _running = Task.CompletedTask, _termReached = Task.CompletedTask;
     private BecomeLeader? _leading, _unconfirmed;
+    private ActorInstance? _termCaller;
     private int _call;
 
     public ActorCandidacy(ExtendedActorSystem system, ZabElection election, SessionSource source, IActorRef candidate)
     {
         (_system, _source, Path, Candidate) = (system, source, election.Path, candidate);
-        _candidacy = new Candidacy(election, Tell, Logging.GetLogger(system, typeof(ZabLeadership)));
+        _candidacy = new Candidacy(election, Tell, Logging.GetLogger(system, typeof(ZabLeadership)))
+        {
+            BeforeRelease = WaitForNewInstanceAsync,
+        };
     }
 
     public string Path { get; }
@@ -159,6 +163,14 @@ internal sealed class ActorCandidacy
         ? ShutdownDelay.Of(_system).WaitForReleaseAsync(zab, _released.Task)
         : Task.CompletedTask;
 
+    /// <summary>
+    /// Lets a restarted candidate reach its <see cref="LostLeadership"/>, because a queued or stashed message may make
+    /// it act as the leader until then. The timeout is for one that keeps failing at the same message.
+    /// </summary>
+    private Task WaitForNewInstanceAsync() => _termCaller is { IsReplaced: true } && _source.Latest is { } zab
+        ? MarkMailbox().WaitAsync(zab.Hub.Lease.SessionTimeout)
+        : Task.CompletedTask;
+
     /// <summary>Completes when the candidate has had its queued messages; at once if their order is unknown.</summary>
     private Task MarkMailbox() => (Candidate as ActorRefWithCell)?.Underlying is ActorCell
     {
@@ -172,7 +184,7 @@ internal sealed class ActorCandidacy
         lock (_lock)
         {
             (_leading, _unconfirmed) = (message as BecomeLeader, null);
-            if (_leading is not null) _termReached = MarkMailbox();
+            if (_leading is not null) (_termReached, _termCaller) = (MarkMailbox(), Caller);
             Outbox.Tell(Candidate, message, Actor);
         }
     }

@@ -6,6 +6,9 @@ namespace Akka.Zab.Client.Leadership;
 /// <summary>Keeps an actor in an election, and tells it when each of its terms starts and ends.</summary>
 internal sealed class Candidacy(ZabElection election, Action<object> tell, ILoggingAdapter log)
 {
+    /// <summary>What the release of a term waits for, after the candidate was told. Its failure is ignored.</summary>
+    public Func<Task> BeforeRelease { get; init; } = static () => Task.CompletedTask;
+
     /// <summary>Returns null when stopped, or why it cannot continue. Throws if the release at a stop fails.</summary>
     public async Task<LeadershipOver?> RunAsync(CancellationToken stop)
     {
@@ -43,5 +46,6 @@ internal sealed class Candidacy(ZabElection election, Action<object> tell, ILogg
         await lead.UntilEndedAsync(() => tell(new LostLeadership(path, token)), over).ConfigureAwait(false);
         if (lead.Lost.IsCancellationRequested)
             log.Info("This process has lost the leadership of {0} (fencing token {1}).", path, token);
+        else await BeforeRelease().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -47,6 +47,32 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
     }
 
     [Theory]
+    [InlineData(Joins.InConstructor, false)]
+    [InlineData(Joins.InConstructor, true)]
+    [InlineData(Joins.InFirstInstance, true)]
+    public async Task The_term_lasts_until_the_new_instance_has_learned_of_its_end(Joins joins, bool keepsChildren)
+    {
+        var leader = await LeadAsync(joins, passesContext: true, keepsChildren);
+        var working = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Action<IActorContext> queuedWork = _ =>
+        {
+            working.SetResult();
+            _workDone.Task.Wait(Timeout);
+        };
+
+        leader.Run(context =>
+        {
+            context.Self.Tell(queuedWork);
+            throw new IOException("The test restarts this actor.");
+        });
+
+        await working.Task.WaitAsync(Timeout);
+        await AssertTermLastsAsync(leader);
+        _workDone.SetResult();
+        await AssertRejoinsAsync(leader);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_restart_of_the_children_keeps_the_term(bool hasRestarted)
