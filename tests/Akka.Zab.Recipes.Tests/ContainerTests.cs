@@ -34,6 +34,9 @@ public class ContainerTests(ContainerTests.SweepingServer server) : IClassFixtur
         Assert.NotNull(await zab.ExistsAsync("/g/zab-keep"));
         Assert.Equal("a", Assert.Single(await group.GetMembersAsync()).Name);
         Assert.Equal("a", Assert.Single(await group.WatchAsync().FirstAsync()).Name);
+        var other = new ZabGroup(zab, "/other");
+        await using var namesake = await other.JoinAsync("zab-keep");
+        Assert.Single(await other.GetMembersAsync());
     }
 
     [Fact]

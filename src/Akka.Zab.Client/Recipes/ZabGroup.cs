@@ -110,7 +110,7 @@ public sealed class ZabGroup
     {
         var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
-        var names = ZabClient.Expect<ChildrenReply>(list, _path).Names.Where(IsMember).ToList();
+        var names = ZabClient.Expect<ChildrenReply>(list, _path).Names;
         var replies = await ReadAsync(zab, names, isAll: true, cancellation).ConfigureAwait(false);
         return [.. names.Zip(replies, static (name, data) => data is null ? null : Member(name, data))
             .OfType<GroupMember>()];
@@ -127,7 +127,7 @@ public sealed class ZabGroup
             var changed = await children.ReadAsync(cancellation).ConfigureAwait(false);
             foreach (var name in changed)
                 if (!children.Names.Contains(name)) hasChanged |= members.Remove(name);
-            var present = changed.Where(children.Names.Contains).Where(IsMember).ToList();
+            var present = changed.Where(children.Names.Contains).ToList();
             var replies = await ReadAsync(zab.Persistent, present, isFirst, cancellation).ConfigureAwait(false);
             foreach (var (name, data) in present.Zip(replies))
             {
@@ -142,23 +142,26 @@ public sealed class ZabGroup
         }
     }
 
-    private static bool IsMember(string name) => name != LastingZnode.Keeper;
-
     private static GroupMember Member(string name, DataReply data) => new(name, data.Data ?? [], data.Stat.CreatedZxid);
 
     /// <summary>Reads members concurrently; null for those that have left.</summary>
     private async Task<DataReply?[]> ReadAsync(
         ZabClient reader, IReadOnlyList<string> names, bool isAll, CancellationToken cancellation)
     {
-        var refusals = 0;
+        var refusals = names.Contains(LastingZnode.Keeper) ? 1 : 0;
         return await Task.WhenAll(names.Select(ReadOneAsync)).ConfigureAwait(false);
 
         async Task<DataReply?> ReadOneAsync(string name)
         {
             try
             {
-                return await reader.TryReadAsync<DataReply>(new GetData(Paths.Child(_path, name)), cancellation)
+                var data = await reader.TryReadAsync<DataReply>(new GetData(Paths.Child(_path, name)), cancellation)
                     .ConfigureAwait(false);
+                return name == LastingZnode.Keeper && data is { Stat.EphemeralOwner: 0 } ? null : data;
+            }
+            catch (NoAuthException) when (name == LastingZnode.Keeper)
+            {
+                return null;
             }
             catch (NoAuthException)
                 when (OnUnreadable is not null && (!isAll || Interlocked.Increment(ref refusals) < names.Count))

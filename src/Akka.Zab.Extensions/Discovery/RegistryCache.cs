@@ -91,9 +91,8 @@ internal sealed partial class RegistryCache : IDisposable
             if (changes.Count == 0) await CheckReadableAsync(zab, cancellationToken).ConfigureAwait(false);
             foreach (var (path, _, after) in changes)
             {
-                if (path[Path.Length..].Split('/') is not [_, var service, var id and not LastingZnode.Keeper])
-                    continue;
-                if (after is null) instances.Remove(path);
+                if (path[Path.Length..].Split('/') is not [_, var service, var id]) continue;
+                if (after is null || (id, after.Data) is (LastingZnode.Keeper, [])) instances.Remove(path);
                 else if (ZabServiceRegistry.Parse(id, after.Data) is { Address.IsAbsoluteUri: true } instance)
                     instances[path] = (service, instance);
                 else Ignore(path);
