@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Recipes.Tests;
@@ -22,6 +24,26 @@ public sealed class ConnectWarningTests : IDisposable
         for (var i = 0; i < 3; i++) await Assert.ThrowsAsync<IOException>(() => sessions.GetAsync().AsTask());
 
         Assert.Equal($"Akka.Zab cannot connect. Wrong TLS.{Environment.NewLine}", $"{_errors}");
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task The_reason_for_a_closed_connection_mentions_TLS()
+    {
+        using var port = new TcpListener(IPAddress.Loopback, 0);
+        port.Start();
+        var options = new ZabClientOptions { ConnectTimeout = TimeSpan.FromSeconds(3) };
+        await using var sessions = new ZabSessions(
+            token => ZabClient.ConnectAsync($"{port.LocalEndpoint}", options, token));
+        var connecting = sessions.GetAsync().AsTask();
+
+        while (await Task.WhenAny(connecting, port.AcceptSocketAsync()) is Task<Socket> accepted)
+        {
+            using var socket = await accepted;
+            await socket.ReceiveAsync(new byte[1024]);
+        }
+
+        Assert.Contains("requires TLS", $"{_errors}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -88,7 +88,8 @@ internal sealed class WireConnection(
             Action<SessionMachine> onFrames = OnFrames;
             while (!_isDetached && _frames.Fill(stream)) host.Run(onFrames);
             Fail(_codec is null
-                ? "it closed the connection, for instance because it has no leader"
+                ? "it closed the connection, for instance because it has no leader, or "
+                    + (options.Tls is null ? "requires TLS" : "requires another TLS client certificate")
                 : "the server closed the connection: it has stopped, or lost its leader");
         }
         catch (Exception e)
