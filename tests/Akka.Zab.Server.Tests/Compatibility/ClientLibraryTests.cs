@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>
@@ -27,6 +29,9 @@ public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
     const string Npm = "/usr/bin/npm";
     const string NodeClient = "node-zookeeper-client@1.1.3";
 
+    // Both ensembles run the same classes.
+    static readonly ConcurrentDictionary<string, Lazy<Task<(int, string)>>> _compilations = [];
+
     readonly ScenarioRunner _runner = runner;
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
 
@@ -48,9 +53,11 @@ public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
 
     async Task JavaAsync(string scenario, params string[] jars)
     {
-        var path = string.Join(':', [_folder, NoLogJar, ScenarioRunner.NettyJars, .. jars]);
-        var (exitCode, output) = await ScenarioRunner.ToolAsync(
-            Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File($"{scenario}.java"));
+        var classes = ScenarioRunner.File($"{scenario}-classes");
+        var path = string.Join(':', [classes, NoLogJar, ScenarioRunner.NettyJars, .. jars]);
+        string[] sources = [ScenarioRunner.File("Talk.java"), ScenarioRunner.File($"{scenario}.java")];
+        var (exitCode, output) = await _compilations.GetOrAdd(
+            scenario, _ => new(() => ScenarioRunner.ToolAsync(Javac, ["-d", classes, "-cp", path, .. sources]))).Value;
         Assert.True(exitCode == 0, output);
         await _runner.RunAsync(Java, "-Xmx256m", "-cp", path, scenario, ScenarioRunner.Hosts);
     }

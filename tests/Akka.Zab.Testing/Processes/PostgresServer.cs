@@ -10,6 +10,9 @@ public sealed class PostgresServer : IDisposable
 {
     const string Packages = "/usr/lib/postgresql";
 
+    // A copy of an empty cluster costs a fraction of initdb. Its shell deletes it when this process exits.
+    static readonly Lazy<(Process Shell, string Folder)> _template = new(CreateTemplate);
+
     readonly Process _shell;
 
     PostgresServer(Process shell, int port, string directory)
@@ -87,6 +90,19 @@ public sealed class PostgresServer : IDisposable
             throw new InvalidOperationException($"'{order}' failed: {File.ReadAllText($"{Directory}/log")}");
     }
 
+    static (Process, string) CreateTemplate()
+    {
+        var shell = Shell(
+            $$"""
+            dir=$(mktemp -d "${TMPDIR:-/tmp}/akka-postgres-XXXXXX"); cd /; trap '' INT TERM
+            {{Programs}}/initdb -D "$dir" -U tester -A trust -E UTF8 --locale=C -N >/dev/null &&
+              echo "$dir" && read -r _
+            rm -rf "$dir"
+            """).Start();
+        return (shell, shell.StandardOutput.ReadLine()
+            ?? throw new InvalidOperationException($"initdb failed: {shell.StandardError.ReadToEnd()}"));
+    }
+
     // The shell lives for as long as its input is open, which is at most as long as this process.
     static Command Shell(int port, string clients)
     {
@@ -98,7 +114,7 @@ public sealed class PostgresServer : IDisposable
             ctl() { pg_ctl -l "$dir/log" -s -w -D "$@" >&2; }
             crash() { ctl data stop -m immediate || true; }
             start() { ctl data start -o "-p {{port}} -k $dir -c listen_addresses={{host}}"; }
-            {{Programs}}/initdb -D "$dir/data" -U tester -A trust -E UTF8 --locale=C -N >/dev/null || exit 1
+            cp -a "{{_template.Value.Folder}}" "$dir/data" || exit 1
             echo "host all all {{clients}} trust" >> "$dir/data/pg_hba.conf"
             echo "$dir"; start && echo ready || { cat "$dir/log" >&2; rm -rf "$dir"; exit 1; }
             while read -r order; do
