@@ -68,7 +68,8 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     ];
 
     /// <summary>The names that select this row on the command line.</summary>
-    public IEnumerable<string> Names => ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key];
+    public IEnumerable<string> Names =>
+        ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key];
 
     /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
     /// <remarks>A single sample says nothing about the noise, so it is never worse.</remarks>

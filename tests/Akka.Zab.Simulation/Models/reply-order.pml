@@ -4,15 +4,16 @@
    The third voter is implicit: it may have acknowledged any proposal or ping. */
 #include "common.h"
 #define REQUESTS 3
-#define ZXIDS (REQUESTS + 1)
+/* The other client's write takes the place of a request, and excludes the late sync. That keeps the search small. */
+#define OWN (REQUESTS - hasOtherWritten)
 
 mtype = { NONE, NO_BARRIER, REFUSED_SYNC_RELEASES, READ_IS_OVERTAKEN };
 mtype = { PROPOSAL, HELD, COMMIT, ANSWER };
-chan link = [3 * ZXIDS] of { mtype, byte, byte };        /* to the origin: message, zxid, request */
+chan link = [3 * REQUESTS] of { mtype, byte, byte };        /* to the origin: message, zxid, request */
 chan unconfirmed = [REQUESTS + 1] of { byte, byte, bool };  /* ConfirmedAnswers: zxid, request, is a sync */
 chan waiting = [REQUESTS] of { byte, byte };                /* answers that wait for a zxid to be applied */
 
-byte requestAt[ZXIDS + 1];  /* 0 for the other client */
+byte requestAt[REQUESTS + 1];  /* 0 for the other client */
 byte validated, proposed, leaderDisk, offered, committed, syncs;  /* the leader */
 byte received, originDisk, held, applied, answered;               /* the origin */
 bool sawOldSync, hasOtherWritten, hasRead, isReading;
@@ -68,17 +69,20 @@ active proctype Ensemble() {
     do
     /* A write or a logged refusal. Like any refusal, it waits behind a sync. */
     :: d_step {
-        validated < REQUESTS && syncs == 0 ->
+        validated < OWN && syncs == 0 ->
         validated++; proposed++; requestAt[proposed] = validated; link ! PROPOSAL(proposed, 0) }
-    :: d_step { !hasOtherWritten -> hasOtherWritten = true; proposed++; link ! PROPOSAL(proposed, 0) }
     :: d_step {
-        !hasRead -> hasRead = true; isReading = true; readAfter = validated; readAwaits = Max(held, originDisk) }
+        validated < OWN && !hasOtherWritten && !sawOldSync ->
+        hasOtherWritten = true; proposed++; link ! PROPOSAL(proposed, 0) }
+    :: d_step {
+        hasOtherWritten && !hasRead ->
+        hasRead = true; isReading = true; readAfter = validated; readAwaits = Max(held, originDisk) }
     :: d_step { isReading && answered >= readAfter && applied >= readAwaits -> Read() }
     /* A refusal while an older server is connected. */
-    :: d_step { validated < REQUESTS && syncs == 0 -> validated++; unconfirmed ! proposed, validated, false }
-    :: d_step { validated < REQUESTS -> validated++; syncs++; unconfirmed ! proposed, validated, true }
+    :: d_step { validated < OWN && syncs == 0 -> validated++; unconfirmed ! proposed, validated, false }
+    :: d_step { validated < OWN -> validated++; syncs++; unconfirmed ! proposed, validated, true }
     /* A late sync of the session's previous connection is refused. */
-    :: d_step { !sawOldSync -> sawOldSync = true; unconfirmed ! proposed, 0, false }
+    :: d_step { !sawOldSync && !hasOtherWritten -> sawOldSync = true; unconfirmed ! proposed, 0, false }
     /* A quorum answers a ping. */
     :: d_step { len(unconfirmed) > 0 -> Release() }
     :: d_step { leaderDisk < proposed -> leaderDisk++; Offer() }
@@ -91,8 +95,8 @@ active proctype Ensemble() {
         :: message == PROPOSAL -> received = zxid
         :: message == HELD -> held = zxid; CommitEarly()
         :: message == COMMIT -> Apply(zxid)
-        :: message == ANSWER -> waiting ! zxid, request; Apply(applied)
+        :: message == ANSWER -> waiting ! Max(zxid, applied), request; Apply(applied)
         fi }
-    :: timeout -> assert(answered == REQUESTS && !isReading); break
+    :: timeout -> assert(answered == OWN && !isReading); break
     od
 }

@@ -396,7 +396,8 @@ public class BroadcastTests : LeaderTest
 
         var request = Sessions.FishForMessage<ReportTouches>(static _ => true);
         Tell(new TouchSessions([]) { Request = request });
-        From(1, new PeerPong(Link(1), Number(1), request.Question, []) { Collected = request.Question });
+        var question = Told(1).OfType<PeerPing>().Last().Question;
+        From(1, new PeerPong(Link(1), Number(1), question, []) { Collected = question });
         Assert.Empty(Watched());
         var txn = Assert.Single(TxnCodec.Decode(Given<AppendBatch>().Batch));
         Assert.Equal((Session, 0L), (txn.Header.SessionId, txn.Header.RequestId));

@@ -49,7 +49,7 @@ public class DirectReadsTests : ActorTest
         Connect();
         Send(new Ping());
 
-        Time.Advance(TimeSpan.FromMilliseconds(498));
+        Time.Advance(TimeSpan.FromMilliseconds(198));
         Assert.NotNull(_connection.PublishedZxid);
         Time.Advance(TimeSpan.FromMilliseconds(3));
         Assert.Null(_connection.PublishedZxid);
