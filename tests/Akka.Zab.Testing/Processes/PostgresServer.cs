@@ -92,9 +92,10 @@ public sealed class PostgresServer : IDisposable
 
     static (Process, string) CreateTemplate()
     {
+        // TMPDIR may last for only one round of a test.
         var shell = Shell(
             $$"""
-            dir=$(mktemp -d "${TMPDIR:-/tmp}/akka-postgres-XXXXXX"); cd /; trap '' INT TERM
+            dir=$(mktemp -d /tmp/akka-postgres-XXXXXX); cd /; trap '' INT TERM
             {{Programs}}/initdb -D "$dir" -U tester -A trust -E UTF8 --locale=C -N >/dev/null &&
               echo "$dir" && read -r _
             rm -rf "$dir"
