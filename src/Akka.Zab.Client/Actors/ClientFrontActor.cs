@@ -95,10 +95,10 @@ internal sealed class ClientFrontActor : UntypedActor
                 _requests.AfterEarlierRequests(() => _claims.Forget(actor));
                 break;
             case Drain drain:
-                drain.Work.SetResult(Task.WhenAll(_requests.WhenWritten(), _claims.WhenReleased()));
+                drain.Work.SetResult(Task.WhenAll(_requests.WhenWritten(), WaitForCleanup(_claims.WhenReleased())));
                 break;
             case TerminationHook:
-                CloseAsync().PipeTo(Self, success: static () => PoisonPill.Instance);
+                WaitForCleanup(CloseAsync()).PipeTo(Self, success: static () => PoisonPill.Instance);
                 Become(static _ => { });
                 break;
             case Status or Reply or CorrelatedReply:
@@ -204,6 +204,8 @@ internal sealed class ClientFrontActor : UntypedActor
         // An outage may end before a request times out; refused credentials and wrong settings do not.
         if (cause is not (OperationTimeoutException or ConnectionLossException)) _requests.FailWaiting(cause);
     }
+
+    private Task WaitForCleanup(Task work) => ShutdownDelay.Of(Context.System).WaitForCleanupAsync(_client, work);
 
     private Task CloseAsync()
     {

@@ -83,14 +83,26 @@ internal sealed class ShutdownDelay : IExtension
     }
 
     /// <summary>Waits for a release while its client is connected, and only briefly for another process.</summary>
-    public async Task WaitForReleaseAsync(ZabClient zab, Task release)
+    public Task WaitForReleaseAsync(ZabClient zab, Task release) =>
+        WaitWhileConnectedAsync(zab, Task.WhenAny(release, Task.Delay(HasMember ? Limit : Grace)));
+
+    /// <summary>
+    /// Waits for a release or a close, unless the process exits during an outage. Such an application has asked for no
+    /// shutdown: Akka.NET's exit hook runs it.
+    /// </summary>
+    public Task WaitForCleanupAsync(ZabClient? zab, Task cleanup) =>
+        zab is not null && _shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason
+            ? WaitWhileConnectedAsync(zab, cleanup)
+            : cleanup;
+
+    private async Task WaitWhileConnectedAsync(ZabClient zab, Task work)
     {
         var disconnected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var states = zab.Hub.OnState(state =>
         {
             if (state != ConnectionState.Connected && !ExpectsReconnect) disconnected.TrySetResult();
         });
-        await Task.WhenAny(release, disconnected.Task, Task.Delay(HasMember ? Limit : Grace)).ConfigureAwait(false);
+        await Task.WhenAny(work, disconnected.Task).ConfigureAwait(false);
     }
 
     private async Task RunAsync(IEnumerable<Func<Task>> steps)

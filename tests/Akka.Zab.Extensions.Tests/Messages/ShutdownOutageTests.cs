@@ -44,6 +44,28 @@ public sealed class ShutdownOutageTests(OneServer server) : MessageTest(server),
         zab.Abandon();
     }
 
+    [Fact]
+    public async Task The_exit_of_the_process_does_not_wait_for_a_disconnected_client_actor()
+    {
+        await using var proxy = FaultyProxy.Start(Address);
+        var (hour, candidate, states) = (TimeSpan.FromHours(1), new Probe(Sys), new Probe(Sys));
+        var options = new ZabClientOptions { AttemptTimeout = hour };
+        var zab = ZabClientActor.Start(Sys, $"127.0.0.1:{proxy.Port}{Root}", options);
+        ShutdownDelay.Of(Sys).Limit = hour;
+        zab.Tell(new SubscribeToSession(states.Ref));
+        zab.Tell(new JoinElection("/e", candidate.Ref));
+        await candidate.NextAsync<BecomeLeader>();
+        proxy.Become(Fault.Drop);
+        proxy.Become(Fault.Reset);
+        while (await states.NextAsync() is not ConnectionStateChanged { State: ConnectionState.Disconnected })
+        {
+        }
+
+        await CoordinatedShutdown.Get(Sys).Run(CoordinatedShutdown.ClrExitReason.Instance).WaitAsync(Timeout);
+
+        Assert.Null(await Record.ExceptionAsync(() => Sys.WhenTerminated.WaitAsync(Timeout)));
+    }
+
     [Fact, Trait("Tier", "System")]
     public async Task Writes_and_closes_share_the_limit_and_sessions_are_closed_after_it()
     {
