@@ -22,6 +22,7 @@ internal sealed class ActorCandidacy
     private Task _running = Task.CompletedTask, _termReached = Task.CompletedTask;
     private BecomeLeader? _leading, _unconfirmed;
     private ActorInstance? _termCaller;
+    private bool _endsByRestart;
     private int _call;
 
     public ActorCandidacy(ExtendedActorSystem system, ZabElection election, SessionSource source, IActorRef candidate)
@@ -118,6 +119,8 @@ internal sealed class ActorCandidacy
         CancellationTokenSource? standing;
         lock (_lock)
         {
+            // While the new constructor runs, only its own thread can see the restart.
+            _endsByRestart |= _termCaller is { IsReplaced: true };
             (standing, _standing) = (_standing, null);
             if (call != _call && standing is not null) Stand(_call);
         }
@@ -167,7 +170,7 @@ internal sealed class ActorCandidacy
     /// Lets a restarted candidate reach its <see cref="LostLeadership"/>, because a queued or stashed message may make
     /// it act as the leader until then. The timeout is for one that keeps failing at the same message.
     /// </summary>
-    private Task WaitForNewInstanceAsync() => _termCaller is { IsReplaced: true } && _source.Latest is { } zab
+    private Task WaitForNewInstanceAsync() => _endsByRestart && _source.Latest is { } zab
         ? MarkMailbox().WaitAsync(zab.Hub.Lease.SessionTimeout)
         : Task.CompletedTask;
 
@@ -184,7 +187,7 @@ internal sealed class ActorCandidacy
         lock (_lock)
         {
             (_leading, _unconfirmed) = (message as BecomeLeader, null);
-            if (_leading is not null) (_termReached, _termCaller) = (MarkMailbox(), Caller);
+            if (_leading is not null) (_termReached, _termCaller, _endsByRestart) = (MarkMailbox(), Caller, false);
             Outbox.Tell(Candidate, message, Actor);
         }
     }

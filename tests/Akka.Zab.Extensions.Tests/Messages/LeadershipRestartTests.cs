@@ -9,6 +9,7 @@ namespace Akka.Zab.Extensions.Tests.Messages;
 public sealed class LeadershipRestartTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
 {
     private readonly TaskCompletionSource _workDone = new();
+    private volatile Action? _restOfConstructor;
 
     public enum Joins
     {
@@ -107,6 +108,25 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
     }
 
     [Fact]
+    public async Task The_term_lasts_while_the_new_constructor_runs()
+    {
+        var leader = await LeadAsync(Joins.InConstructor, passesContext: true);
+        var joined = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _restOfConstructor = () =>
+        {
+            joined.SetResult();
+            _workDone.Task.Wait(Timeout);
+        };
+
+        leader.Actor.Tell(new IOException("The test restarts this actor."));
+
+        await joined.Task.WaitAsync(Timeout);
+        await AssertTermLastsAsync(leader);
+        _workDone.SetResult();
+        await AssertRejoinsAsync(leader);
+    }
+
+    [Fact]
     public async Task A_failing_actor_of_JoinElection_gives_way_by_leaving()
     {
         var election = new ZabElection(Other, "/leaders/scheduler", "healthy");
@@ -133,6 +153,7 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
         {
             if (joins == Joins.InFirstMessage) context.Self.Tell(join);
             else if (joins == Joins.InConstructor || instances++ == 0) join(context);
+            _restOfConstructor?.Invoke();
         };
         var actor = Sys.ActorOf(Props.Create(() => new Scripted(constructor, told.Ref, keepsChildren)));
         var term = await told.NextAsync<BecomeLeader>();
