@@ -25,7 +25,7 @@ internal sealed class ExpiryQueue(long tickMs)
     private readonly Dictionary<long, Entry> _sessions = [];
     private readonly Dictionary<long, HashSet<long>> _buckets = [];
     private readonly Stack<HashSet<long>> _spare = [];
-    private long _next = long.MinValue;
+    private long _next;
 
     /// <summary>How many sessions there are.</summary>
     public int Count => _sessions.Count;
@@ -63,7 +63,6 @@ internal sealed class ExpiryQueue(long tickMs)
     {
         _sessions.Clear();
         _buckets.Clear();
-        _next = long.MinValue;
     }
 
     /// <summary>Forgets a session.</summary>
@@ -100,7 +99,6 @@ internal sealed class ExpiryQueue(long tickMs)
             }
             _next += tickMs;
         }
-        if (_sessions.Count == 0) _next = long.MinValue;
     }
 
     private long DueFor(long nowMs, int timeoutMs) => ((nowMs + timeoutMs) / tickMs + 1) * tickMs;

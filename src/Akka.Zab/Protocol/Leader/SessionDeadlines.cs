@@ -26,6 +26,9 @@ internal sealed class SessionDeadlines(long tickMs)
         _exact.Track(session, timeoutMs, nowMs + TouchMs);
     }
 
+    /// <summary>Adds a session of an earlier epoch, which has no exact deadline until it is heard.</summary>
+    public void Inherit(long session, int timeoutMs, long nowMs) => _withMargin.Track(session, timeoutMs, nowMs);
+
     public void Untrack(long session)
     {
         _withMargin.Untrack(session);
