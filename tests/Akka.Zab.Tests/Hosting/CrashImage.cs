@@ -22,6 +22,10 @@ public sealed class CrashImage : IAsyncLifetime
                 await client.CreateAsync($"/w{i}", System.Text.Encoding.ASCII.GetBytes($"value-{i:000}".PadRight(i * 20)));
         }
 
+        // Snapshots are written in the background.
+        await Poll.ForAsync(
+            async () => await (await member.Actors).History.Ask<HistoryStatus>(new GetHistoryStatus()),
+            static status => status.SnapshotZxid != 0, TimeSpan.FromSeconds(60));
         await system.Terminate();
         Assert.Null(await member.WhenStopped);
 
