@@ -88,7 +88,7 @@ public sealed class CiScriptTests : IDisposable
             #!/bin/sh
             echo "$*" >>calls
             [ "$1" != test ] || echo "{results}"
-            [ "$1" != test ] || [ ! -f results.trx ] || cp results.trx "$(echo "$3" | cut -d= -f2)_net.trx"
+            [ "$1" != test ] || [ ! -f results.trx ] || cp results.trx "$VSTestResultsDirectory"
             [ "$1" != "{failing}" ]
             """);
         var script = $"chmod +x bin/* && bin/id >/dev/null && PATH=$PWD/bin:$PATH bash .ci/run {arguments} 2>&1";
