@@ -13,6 +13,7 @@ internal sealed class RecipeBench : IAsyncDisposable
     private readonly ZabSessions _sessions;
     private readonly List<Round> _rounds = [];
     private Exception? _connectFailure;
+    private Func<Task> _whenStarted = static () => Task.CompletedTask;
     private int _calls;
 
     private RecipeBench(Ensembles ensembles, Via via, string root, RecipeRow row, ZabClient other)
@@ -64,7 +65,9 @@ internal sealed class RecipeBench : IAsyncDisposable
     public Task<IAsyncDisposable?> CallAsync(Call? call = null)
     {
         call ??= NewCall();
-        return Task.Run(() => Recipe.CallAsync(call));
+        var started = Task.Run<Task<IAsyncDisposable?>>(() => Recipe.CallAsync(call));
+        _whenStarted = async () => await Task.WhenAny(await started, call.Loaded);
+        return started.Unwrap();
     }
 
     /// <summary>Makes one call in a new round, and lets it through.</summary>
@@ -90,6 +93,8 @@ internal sealed class RecipeBench : IAsyncDisposable
     /// <summary>Waits until the application has stopped sending requests, so that its calls wait.</summary>
     public async Task SettleAsync()
     {
+        // A call whose thread is paused sends no requests either.
+        await _whenStarted();
         for (var (quiet, seen) = (0, -1L); quiet < 3; quiet++)
         {
             await Other.SyncAsync();

@@ -67,7 +67,11 @@ internal sealed record Recipe(Func<Call, Task<IAsyncDisposable?>> CallAsync, IAs
 /// <param name="Data">The caller's buffer.</param>
 /// <param name="UserCode">The application's callback.</param>
 /// <param name="Token">Cancels the call.</param>
-internal sealed record Call(int Round, string Id, byte[] Data, Action UserCode, CancellationToken Token);
+internal sealed record Call(int Round, string Id, byte[] Data, Action UserCode, CancellationToken Token)
+{
+    /// <summary>Completes at the first item, if the call reads a stream. A failure until then ends a stream.</summary>
+    public Task Loaded { get; set; } = Task.CompletedTask;
+}
 
 /// <summary>The time from blocking a recipe until the calls that waited have ended.</summary>
 internal sealed class Round(int number, ZabClient other) : IAsyncDisposable

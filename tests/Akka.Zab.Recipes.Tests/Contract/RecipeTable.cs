@@ -253,7 +253,16 @@ internal static partial class RecipeTable
     private static RecipeRow Stream<T, TItem>(
         string name, Func<dynamic, T> create, Func<T, CancellationToken, IAsyncEnumerable<TItem>> watch,
         Func<TItem, int, bool> shows, Func<Round, Task> change) =>
-        Row(name, create, (it, call) => UntilAsync(watch(it, call.Token), item => shows(item, call.Round))) with
+        Row(name, create, (it, call) =>
+        {
+            var loaded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            call.Loaded = loaded.Task;
+            return UntilAsync(watch(it, call.Token), item =>
+            {
+                loaded.TrySetResult();
+                return shows(item, call.Round);
+            });
+        }) with
         {
             BlockAsync = async round =>
             {
