@@ -171,15 +171,23 @@ internal sealed class ActorCandidacy
     /// it act as the leader until then. The timeout is for one that keeps failing at the same message.
     /// </summary>
     private Task WaitForNewInstanceAsync() => _endsByRestart && _source.Latest is { } zab
-        ? MarkMailbox().WaitAsync(zab.Hub.Lease.SessionTimeout)
+        ? MarkMailboxesAsync(Candidate).WaitAsync(zab.Hub.Lease.SessionTimeout)
         : Task.CompletedTask;
 
-    /// <summary>Completes when the candidate has had its queued messages; at once if their order is unknown.</summary>
-    private Task MarkMailbox() => (Candidate as ActorRefWithCell)?.Underlying is ActorCell
+    /// <summary>Completes when an actor, and then its descendants, have had their messages or have stopped.</summary>
+    private static async Task MarkMailboxesAsync(IActorRef actor)
+    {
+        await MarkMailbox(actor).ConfigureAwait(false);
+        var children = (actor as ActorRefWithCell)?.Children ?? [];
+        await Task.WhenAll(children.Select(MarkMailboxesAsync)).ConfigureAwait(false);
+    }
+
+    /// <summary>Completes when an actor has had its queued messages; at once if their order is unknown.</summary>
+    private static Task MarkMailbox(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying is ActorCell
     {
         Mailbox.MessageQueue: UnboundedMessageQueue or UnboundedDequeMessageQueue, Props.RouterConfig: NoRouter,
     }
-        ? Candidate.Ask(new Identify(null), Timeout.InfiniteTimeSpan)
+        ? actor.Ask(new Identify(null), Timeout.InfiniteTimeSpan)
         : Task.CompletedTask;
 
     private void Tell(object message)
@@ -187,7 +195,8 @@ internal sealed class ActorCandidacy
         lock (_lock)
         {
             (_leading, _unconfirmed) = (message as BecomeLeader, null);
-            if (_leading is not null) (_termReached, _termCaller, _endsByRestart) = (MarkMailbox(), Caller, false);
+            if (_leading is not null)
+                (_termReached, _termCaller, _endsByRestart) = (MarkMailbox(Candidate), Caller, false);
             Outbox.Tell(Candidate, message, Actor);
         }
     }

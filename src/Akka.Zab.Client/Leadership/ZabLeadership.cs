@@ -18,7 +18,8 @@ namespace Akka.Zab.Client.Leadership;
 /// A restart of the candidate ends its term, after the old instance and the children that it stops. If the new instance
 /// calls <c>Start</c>, it joins at the end of the queue. It may first receive its predecessor's
 /// <see cref="LostLeadership"/>, and before that a <see cref="BecomeLeader"/> that was still queued or stashed. With
-/// an unbounded FIFO mailbox, the release waits up to a session timeout until it has handled both.
+/// unbounded FIFO mailboxes, the release waits up to a session timeout until it has handled both, and its descendants
+/// have handled what was queued for them by then.
 /// </para>
 /// <para>
 /// Any other second call with the same candidate, path, client and id continues the candidacy: the earlier election

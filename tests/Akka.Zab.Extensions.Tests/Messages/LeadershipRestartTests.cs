@@ -47,6 +47,45 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
         await AssertRejoinsAsync(leader);
     }
 
+    [Fact]
+    public async Task The_term_lasts_while_a_child_that_was_kept_is_busy()
+    {
+        var leader = await LeadAsync(Joins.InConstructor, passesContext: true, keepsChildren: true);
+        await StartBusyChildAsync(leader);
+
+        leader.Actor.Tell(new IOException("The test restarts this actor."));
+
+        await AssertTermLastsAsync(leader);
+        _workDone.SetResult();
+        await AssertRejoinsAsync(leader);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_term_lasts_while_a_descendant_does_the_work_of_a_queued_message(bool isStopped)
+    {
+        var leader = await LeadAsync(Joins.InConstructor, passesContext: true);
+        var working = new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var queuedWork = InChild(InChild(context =>
+        {
+            working.SetResult(context.Parent);
+            _workDone.Task.Wait(Timeout);
+        }));
+
+        leader.Run(context =>
+        {
+            context.Self.Tell(queuedWork);
+            throw new IOException("The test restarts this actor.");
+        });
+
+        var child = await working.Task.WaitAsync(Timeout);
+        if (isStopped) Sys.Stop(child);
+        await AssertTermLastsAsync(leader);
+        _workDone.SetResult();
+        await AssertRejoinsAsync(leader);
+    }
+
     [Theory]
     [InlineData(Joins.InConstructor, false)]
     [InlineData(Joins.InConstructor, true)]
@@ -141,6 +180,9 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
         await UntilChildrenAsync("/leaders/scheduler", 2);
     }
 
+    private static Action<IActorContext> InChild(Action<IActorContext> work) =>
+        context => context.ActorOf(Props.Create(() => new Scripted(work, ActorRefs.Nobody, false)));
+
     private void Join(IActorContext context, bool passesContext) =>
         ZabLeadership.Start(passesContext ? context : context.System, Other, "/e", context.Self);
 
@@ -175,7 +217,7 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
         {
             if (working.TrySetResult(context.Self)) _workDone.Task.Wait(Timeout);
         };
-        leader.Run(context => context.ActorOf(Props.Create(() => new Scripted(work, ActorRefs.Nobody, false))));
+        leader.Run(InChild(work));
         return working.Task.WaitAsync(Timeout);
     }
 
