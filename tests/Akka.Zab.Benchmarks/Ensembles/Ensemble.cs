@@ -22,6 +22,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     private static readonly ConcurrentDictionary<Process, (Ensemble Ensemble, int Id)> Alive = [];
 
+    private static readonly ConcurrentDictionary<LoopDisk, Ensemble> Mounted = [];
+
     // An interrupted run continues until the program exits, and must not start a server after KillAll.
     private static readonly Lock Starting = new();
     private static bool isInterrupted;
@@ -51,7 +53,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     public IReadOnlyList<int> Processes => [.. Shape.Ids.Select(ProcessOf)];
 
-    /// <summary>Kills all servers of an interrupted run.</summary>
+    public IEnumerable<LoopDisk> Disks => Mounted.Where(disk => disk.Value == this).Select(static disk => disk.Key);
+
+    /// <summary>Kills all servers of an interrupted run, and unmounts their disks.</summary>
     public static void KillAll()
     {
         lock (Starting)
@@ -63,6 +67,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
             process.Kill();
             process.WaitForExit(TimeSpan.FromSeconds(2));
         }
+
+        Unmount(Mounted.Keys);
     }
 
     /// <summary>Starts it on empty folders; completes when every server serves.</summary>
@@ -77,6 +83,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         foreach (var id in shape.Ids)
         {
             Directory.CreateDirectory(Folder(id));
+            if (shape.HasLoopDisks)
+                Mount(id);
             Configure(id);
         }
 
@@ -222,6 +230,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         foreach (var process in processes.Values)
             process.Dispose();
         processes.Clear();
+        Unmount(Disks);
         return Task.CompletedTask;
     }
 
@@ -253,6 +262,19 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
             ?? FourLetterClient.TryAskAsync(Endpoint(id), "srvr", timeout));
         var line = answer?.Split('\n').FirstOrDefault(line => line.StartsWith(mode, StringComparison.Ordinal));
         return line?[mode.Length..].Trim();
+    }
+
+    private static void Unmount(IEnumerable<LoopDisk> disks)
+    {
+        foreach (var disk in disks.Where(static disk => Mounted.TryRemove(disk, out _)))
+            disk.Dispose();
+    }
+
+    private void Mount(int id)
+    {
+        var disk = LoopDisk.Create(Folder(id), mebibytes: 768);
+        Mounted[disk] = this;
+        disk.UseDirectIo();
     }
 
     private void KeepLog(int id, Process process)

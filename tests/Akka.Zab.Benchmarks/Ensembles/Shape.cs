@@ -15,6 +15,9 @@ internal sealed record Shape(int Servers = 3)
     /// <summary>Simulates the servers' disks; null for the real one.</summary>
     public SlowDisk? Disk { get; init; }
 
+    /// <summary>Whether each server has its own <see cref="LoopDisk"/>.</summary>
+    public bool HasLoopDisks { get; init; }
+
     /// <summary>Whether ZooKeeper's listen backlog is raised from Java's 50, which a fleet overflows.</summary>
     public bool HasLongBacklog { get; init; }
 

@@ -3,6 +3,7 @@ import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -10,7 +11,8 @@ import org.apache.curator.retry.RetryOneTime;
 
 /**
  * Contends for one InterProcessMutex. Each input line is "SECONDS HOST:PORT...", with one address for each client, and
- * is answered with the hand-offs per second. One process serves all turns, so that its compiled code is kept.
+ * is answered with the hand-offs per second and the mean milliseconds of an acquisition. One process serves all turns,
+ * so that its compiled code is kept.
  */
 public class CuratorLock {
     public static void main(String[] args) {
@@ -23,7 +25,7 @@ public class CuratorLock {
         }
     }
 
-    static double measure(String[] words) throws Exception {
+    static String measure(String[] words) throws Exception {
         var clients = new ArrayList<CuratorFramework>();
         for (var i = 1; i < words.length; i++) {
             var client = CuratorFrameworkFactory.builder()
@@ -33,6 +35,7 @@ public class CuratorLock {
             clients.add(client);
         }
         var handOffs = new AtomicInteger();
+        var waited = new AtomicLong();
         var start = System.nanoTime();
         var duration = Double.parseDouble(words[0]) * 1e9;
         var contenders = new ArrayList<Callable<Void>>();
@@ -40,7 +43,9 @@ public class CuratorLock {
             contenders.add(() -> {
                 var mutex = new InterProcessMutex(client, "/mutex");
                 while (System.nanoTime() - start < duration) {
+                    var asked = System.nanoTime();
                     mutex.acquire();
+                    waited.addAndGet(System.nanoTime() - asked);
                     handOffs.incrementAndGet();
                     mutex.release();
                 }
@@ -52,6 +57,6 @@ public class CuratorLock {
         var perSecond = handOffs.get() * 1e9 / (System.nanoTime() - start);
         threads.shutdown();
         clients.forEach(CuratorFramework::close);
-        return perSecond;
+        return perSecond + " " + waited.get() / 1e6 / handOffs.get();
     }
 }

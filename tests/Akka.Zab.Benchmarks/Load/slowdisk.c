@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
@@ -24,7 +25,9 @@ enum { DESCRIPTORS = 1 << 16, PAGES = 1 << 16, PAGE_BYTES = 4096, NS_PER_BYTE = 
 static struct control { _Atomic long sync_ms, written_bytes; } *control;
 
 /* A page is dirty if its mark is above the file's number of syncs. */
-static struct file { enum { UNKNOWN, SIMULATED, OTHER } kind; unsigned *marks, syncs; long dirty; } files[DESCRIPTORS];
+static struct file { ino_t inode; unsigned *marks, syncs, users; long dirty; } files[DESCRIPTORS];
+static struct descriptor { int is_known; struct file *file; } descriptors[DESCRIPTORS];
+static int file_count;
 static char folder[PATH_MAX];
 static long busy_until;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -36,15 +39,29 @@ __attribute__((constructor)) static void start(void) {
     close(fd);
 }
 
+/* All descriptors of a file share its dirty pages, because one may sync what another has written. */
+static struct file *file_of(ino_t inode) {
+    struct file *file = NULL;
+    pthread_mutex_lock(&lock);
+    for (int i = 0; i < file_count; i++)
+        if (files[i].inode == inode || (!file && !files[i].users)) file = &files[i];
+    if (!file) file = &files[file_count++];
+    file->inode = inode;
+    file->users++;
+    pthread_mutex_unlock(&lock);
+    return file;
+}
+
 static struct file *simulated(int fd) {
     if (!control || fd < 0 || fd >= DESCRIPTORS) return NULL;
-    if (files[fd].kind == UNKNOWN) {
+    if (!descriptors[fd].is_known) {
         char link[40], path[PATH_MAX] = {0};
+        struct stat status;
         sprintf(link, "/proc/self/fd/%d", fd);
-        if (readlink(link, path, sizeof path - 1) < 0) return NULL;
-        files[fd].kind = strncmp(path, folder, strlen(folder)) ? OTHER : SIMULATED;
+        if (readlink(link, path, sizeof path - 1) < 0 || fstat(fd, &status)) return NULL;
+        descriptors[fd] = (struct descriptor){1, strncmp(path, folder, strlen(folder)) ? NULL : file_of(status.st_ino)};
     }
-    return files[fd].kind == SIMULATED ? &files[fd] : NULL;
+    return descriptors[fd].file;
 }
 
 /* Marks the pages of a write as dirty. An offset of -1 means the file's position. */
@@ -80,7 +97,7 @@ static int sleep_for_sync(struct file *file) {
     return 0;
 }
 
-#define SYNC(name) int name(int fd) { REAL(name); return simulated(fd) ? sleep_for_sync(&files[fd]) : real(fd); }
+#define SYNC(name) int name(int fd) { REAL(name); return simulated(fd) ? sleep_for_sync(simulated(fd)) : real(fd); }
 #define WRITE_AT(name, data_t, count_t) ssize_t name(int fd, const data_t *data, count_t count, off_t offset) \
     { REAL(name); return wrote(fd, offset, real(fd, data, count, offset)); }
 
@@ -95,6 +112,13 @@ ssize_t write(int fd, const void *data, size_t count) { REAL(write); return wrot
 
 int close(int fd) {
     REAL(close);
-    if (fd >= 0 && fd < DESCRIPTORS) files[fd] = (struct file){UNKNOWN, files[fd].marks, files[fd].syncs + 1, 0};
+    if (fd < 0 || fd >= DESCRIPTORS) return real(fd);
+    struct file *file = descriptors[fd].file;
+    descriptors[fd] = (struct descriptor){0};
+    if (file) {
+        pthread_mutex_lock(&lock);
+        if (--file->users == 0) *file = (struct file){.marks = file->marks, .syncs = file->syncs + 1};
+        pthread_mutex_unlock(&lock);
+    }
     return real(fd);
 }

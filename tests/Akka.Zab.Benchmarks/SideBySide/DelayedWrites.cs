@@ -2,7 +2,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Writes, reads and lock hand-offs, with a delay between the servers and none to the clients.</summary>
+/// <summary>Writes, reads and lock hand-offs with a delay between the servers, and a lock with one to its client.</summary>
 internal static class DelayedWrites
 {
     public static IReadOnlyList<Case> Cases { get; } =
@@ -18,7 +18,8 @@ internal static class DelayedWrites
         foreach (var servers in Cases.Select(static one => one.Servers).Distinct())
         {
             Case[] cases = [.. Cases.Where(one => one.Servers == servers && settings.Wants(one.Row.Key))];
-            var wantsMutex = servers == 3 && settings.Wants(MutexHandOffs.Key);
+            var wantsMutex = servers == 3
+                && (settings.Wants(MutexHandOffs.Key) || settings.Wants(MutexHandOffs.FreeKey));
             var wantsReads = servers == 3 && StaleReadRows.Delayed.Rows.Any(row => settings.Wants(row.Key));
             if (cases.Length == 0 && !wantsMutex && !wantsReads)
                 continue;
@@ -49,19 +50,27 @@ internal static class DelayedWrites
             }
 
             if (wantsMutex)
-                await HandOffsAsync(started, settings, relay);
+                await LocksAsync(started, settings, relay, tools);
             foreach (var bench in benches)
                 await bench.Ensemble.StopAsync();
         }
     }
 
-    private static async Task HandOffsAsync(List<Bench> benches, Settings settings, DelayRelay relay)
+    private static async Task LocksAsync(List<Bench> benches, Settings settings, DelayRelay relay, LoadTools tools)
     {
         const string key = MutexHandOffs.Key;
         using var mutex = new MutexHandOffs();
         await relay.SetRoundTripAsync(0);
         foreach (var bench in benches)
-            await bench.TryAsync(key, () => mutex.MeasureAsync(bench.Ensemble, settings.WarmUpSeconds));
+            await bench.TryAnywayAsync(key, () => mutex.MeasureAsync(bench.Ensemble, settings.WarmUpSeconds));
+        await new Turns(benches, settings).TakeAsync(MutexHandOffs.FreeKey, async bench =>
+        {
+            var (port, follower) = (FreePorts.InARow(1), await bench.Ensemble.LeaderAsync() % 3 + 1);
+            using var toServer = new DelayRelay(tools, [(port, bench.Ensemble.Endpoint(follower).Port)]);
+            await toServer.SetRoundTripAsync(2);
+            var (_, ms) = await mutex.MeasureAsync(bench.Ensemble, [$"127.0.0.1:{port}"], settings.Seconds);
+            return [(MutexHandOffs.FreeKey, ms)];
+        });
         await relay.SetRoundTripAsync(1);
         await new Turns(benches, settings).TakeAsync(
             key, async bench => [(key, await mutex.MeasureAsync(bench.Ensemble, settings.Seconds))]);

@@ -12,7 +12,7 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// </summary>
 internal sealed class MutexHandOffs : IDisposable
 {
-    public const string Key = "mutex";
+    public const string Key = "mutex", FreeKey = "mutex-free";
 
     private const int ClientsPerServer = 3;
 
@@ -22,11 +22,15 @@ internal sealed class MutexHandOffs : IDisposable
     private Process? curator;
 
     /// <summary>Returns the hand-offs per second.</summary>
-    public Task<double> MeasureAsync(Ensemble ensemble, double seconds)
+    public async Task<double> MeasureAsync(Ensemble ensemble, double seconds)
     {
         string[] hosts = [.. Enumerable.Repeat(ensemble.Hosts, ClientsPerServer).SelectMany(all => all.Split(','))];
-        return ensemble is ZooKeeperEnsemble ? WithCuratorAsync(hosts, seconds) : WithZabMutexAsync(hosts, seconds);
+        return (await MeasureAsync(ensemble, hosts, seconds)).PerSecond;
     }
+
+    /// <summary>Returns the acquisitions per second and their mean time, with one client for each host.</summary>
+    public Task<(double PerSecond, double Ms)> MeasureAsync(Ensemble ensemble, string[] hosts, double seconds) =>
+        ensemble is ZooKeeperEnsemble ? WithCuratorAsync(hosts, seconds) : WithZabMutexAsync(hosts, seconds);
 
     public void Dispose()
     {
@@ -34,16 +38,18 @@ internal sealed class MutexHandOffs : IDisposable
         curator?.Dispose();
     }
 
-    private static async Task<double> WithZabMutexAsync(string[] hosts, double seconds)
+    private static async Task<(double, double)> WithZabMutexAsync(string[] hosts, double seconds)
     {
         var clients = await Task.WhenAll(hosts.Select(host => ZabClient.ConnectAsync(host)));
-        var (handOffs, lastToken, watch) = (0, 0L, Stopwatch.StartNew());
+        var (handOffs, lastToken, waited, watch) = (0, 0L, 0L, Stopwatch.StartNew());
         await Task.WhenAll(clients.Select(async zab =>
         {
             var mutex = new ZabMutex(zab, "/mutex");
             while (watch.Elapsed.TotalSeconds < seconds)
             {
+                var asked = watch.Elapsed;
                 await using var hold = await mutex.AcquireAsync();
+                Interlocked.Add(ref waited, (watch.Elapsed - asked).Ticks);
                 if (Interlocked.Exchange(ref lastToken, hold.FencingToken) >= hold.FencingToken)
                     throw new InvalidDataException($"{hold.Path} was granted the lock out of order.");
                 Interlocked.Increment(ref handOffs);
@@ -52,7 +58,7 @@ internal sealed class MutexHandOffs : IDisposable
         var perSecond = handOffs / watch.Elapsed.TotalSeconds;
         foreach (var zab in clients)
             await zab.DisposeAsync();
-        return perSecond;
+        return (perSecond, TimeSpan.FromTicks(waited).TotalMilliseconds / handOffs);
     }
 
     private static Process StartCurator()
@@ -63,12 +69,12 @@ internal sealed class MutexHandOffs : IDisposable
         return java.Start();
     }
 
-    private async Task<double> WithCuratorAsync(string[] hosts, double seconds)
+    private async Task<(double, double)> WithCuratorAsync(string[] hosts, double seconds)
     {
         curator ??= StartCurator();
         await curator.StandardInput.WriteLineAsync(FormattableString.Invariant($"{seconds} {string.Join(' ', hosts)}"));
-        return await curator.StandardOutput.ReadLineAsync() is { } line
-            ? double.Parse(line, CultureInfo.InvariantCulture)
+        return (await curator.StandardOutput.ReadLineAsync())?.Split(' ') is [var perSecond, var ms]
+            ? (double.Parse(perSecond, CultureInfo.InvariantCulture), double.Parse(ms, CultureInfo.InvariantCulture))
             : throw new InvalidOperationException(
                 "Curator has exited. It needs a JDK, and its jars in ZK_CLASSPATH or from libcurator-recipes-java.");
     }

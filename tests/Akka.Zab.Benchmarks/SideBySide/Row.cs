@@ -13,6 +13,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
 {
     public static IReadOnlyList<Row> All { get; } =
     [
+        .. Ext4Rows.Rows,
         .. SlowDiskRows.Rows,
         .. FleetRows.Both.SelectMany(static fleet => fleet.Rows),
         .. TlsStorm.Rows,
@@ -49,6 +50,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         .. SecuredRows.Rows,
         .. DelayedWrites.Cases.Select(static one => one.Row),
         new(MutexHandOffs.Key, "hand-offs of ZabMutex or Curator, 1 ms round trip, per second", true, Part.Delay),
+        new(MutexHandOffs.FreeKey, "a free ZabMutex or Curator lock, 2 ms to the server, mean ms", false, Part.Delay),
         Time("p999-set", "one set at a time, p99.9 ms", Part.Tail),
         Time("max-set", "one set at a time, maximum ms", Part.Tail),
         Time("p999-after-kills", "one set at a time after three leader kills, p99.9 ms", Part.Tail),
@@ -91,6 +93,9 @@ internal enum Part
 {
     /// <summary>Writes and locks on simulated slow disks.</summary>
     Disks,
+
+    /// <summary>File systems with a journal, on loop devices.</summary>
+    Ext4,
 
     /// <summary>Many mostly idle sessions.</summary>
     Fleet,

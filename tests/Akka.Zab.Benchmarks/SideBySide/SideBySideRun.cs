@@ -36,6 +36,8 @@ internal static class SideBySideRun
         var watch = Stopwatch.StartNew();
         try
         {
+            foreach (var round in Rounds(Part.Ext4))
+                await RoundAsync(Ext4Rows.StartAsync, Ext4Rows.RunAsync, round);
             foreach (var round in Rounds(Part.Disks))
             {
                 using var relay = new DelayRelay(
