@@ -113,18 +113,14 @@ internal sealed class QueueCache : IDisposable
     /// <summary>Lists the queue with a request that is sent after this call. Concurrent callers share one request.</summary>
     public async Task<QueueListing> ListAsync(CancellationToken cancellationToken)
     {
-        Task<(Reply Reply, QueueListing? State)> listing;
-        bool isFirst;
-        lock (_lock)
-        {
-            listing = (_nextListing ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            (isFirst, _isListing) = (!_isListing, true);
-        }
-        if (isFirst) ListWhileWantedAsync().Forget();
-        var (reply, state) = await listing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var (reply, state) = await NextListingAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         ZabClient.Expect<ChildrenReply>(reply, _path);
         return state!;
     }
+
+    /// <summary>Lists the queue; null after an error, or if other waiters may make a listing unnecessary.</summary>
+    public async Task<QueueListing?> ListIfUnsharedAsync() =>
+        Volatile.Read(ref _users) == 1 ? (await NextListingAsync().ConfigureAwait(false)).State : null;
 
     public void Dispose()
     {
@@ -135,6 +131,19 @@ internal sealed class QueueCache : IDisposable
 
     private int IndexOf(WaitNode node) =>
         _known.BinarySearch(node, WaitNode.BySequence) is >= 0 and var at && _known[at] == node ? at : -1;
+
+    private Task<(Reply Reply, QueueListing? State)> NextListingAsync()
+    {
+        Task<(Reply Reply, QueueListing? State)> listing;
+        bool isFirst;
+        lock (_lock)
+        {
+            listing = (_nextListing ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            (isFirst, _isListing) = (!_isListing, true);
+        }
+        if (isFirst) ListWhileWantedAsync().Forget();
+        return listing;
+    }
 
     private async Task ListWhileWantedAsync()
     {

@@ -56,12 +56,15 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     {
         using var cache = QueueCache.Open(_zab, path, _parse);
         int? sortKey = null;
-        var mine = await JoinAsync(kind, NodeTags.Lock(marker, sortKey), data, deadline.Token).ConfigureAwait(false);
+        var early = new EarlyListing(cache, deadline);
+        var mine = await JoinAsync(kind, NodeTags.Lock(marker, sortKey), data, deadline.Token, early: early)
+            .ConfigureAwait(false);
         try
         {
             while (true)
             {
-                var (outcome, listing) = await WaitAsync(cache, mine.WaitNode, marker is not null, sortKey, deadline).ConfigureAwait(false);
+                var (outcome, listing) = await WaitAsync(cache, mine.WaitNode, marker is not null, sortKey, deadline, early)
+                    .ConfigureAwait(false);
                 if (outcome == Outcome.Turn) return mine with { Listing = listing };
                 var replaced = mine.WaitNode;
                 if (outcome == Outcome.SortedWrong)
@@ -92,13 +95,15 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     /// <summary>
     /// Creates a node. After a lost connection it is found again by the id in its name; after a cancellation it is deleted.
     /// </summary>
-    public async Task<Turn> JoinAsync(string kind, string tag, byte[] data, CancellationToken cancellation, string? id = null)
+    public async Task<Turn> JoinAsync(
+        string kind, string tag, byte[] data, CancellationToken cancellation, string? id = null,
+        EarlyListing? early = null)
     {
         cancellation.ThrowIfCancellationRequested();
         var stem = $"{kind}-{id ?? Guid.NewGuid().ToString("N")}-{tag}";
         // Operators want to know who waits there.
         return await OwnedZnode.CreateAsync(
-            _caller, path, () => CreateAsync(stem, data.Length == 0 ? _zab.Signature : data),
+            _caller, path, () => CreateAsync(stem, data.Length == 0 ? _zab.Signature : data, early),
             turn => ZnodeOf(turn.WaitNode), hasUniqueName: true, cancellation).ConfigureAwait(false);
     }
 
@@ -133,16 +138,19 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         return await ExistsAsync(node, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
     }
 
-    private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline)
+    private async Task<(Outcome, QueueListing?)> WaitAsync(
+        QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline, EarlyListing? early = null)
     {
+        var listing = early is null
+            ? null
+            : await _caller.WaitForAsync(early.TakeAsync(mine), path).ConfigureAwait(false);
         cache.Add(mine);
         for (var mustList = false; ;)
         {
-            var wasExpired = deadline.IsExpired;
-            QueueListing? listing = null;
-            if (mustList || !cache.TryFindBlocker(mine, out var blocker))
+            var wasExpired = listing is null ? deadline.IsExpired : early!.WasExpired;
+            if (listing is not null || mustList || !cache.TryFindBlocker(mine, out var blocker))
             {
-                listing = await _caller.WaitForAsync(cache.ListAsync(deadline.Token), path).ConfigureAwait(false);
+                listing ??= await _caller.WaitForAsync(cache.ListAsync(deadline.Token), path).ConfigureAwait(false);
                 if (!listing.Has(mine)) throw Deleted(mine);
                 blocker = LockRules.SharedOrExclusive(listing.Line, mine);
                 if (blocker is not null && wasExpired) return (Outcome.TimedOut, null);
@@ -174,13 +182,15 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     public async Task<bool> ExistsAsync(WaitNode node, CancellationToken cancellation) =>
         await _caller.TryReadAsync<StatReply>(new Exists(PathOf(node)), cancellation).ConfigureAwait(false) is not null;
 
-    private async Task<Turn> CreateAsync(string stem, byte[] data)
+    private async Task<Turn> CreateAsync(string stem, byte[] data, EarlyListing? early)
     {
         while (true)
         {
             // Without an exception for a missing parent, which thousands of waiters may find at once.
             var create = new Create($"{path}/{stem}", data, _zab.DefaultAcl, CreateMode.EphemeralSequential);
-            var reply = await _zab.CallAsync(create, CancellationToken.None).ConfigureAwait(false);
+            var creating = _zab.CallAsync(create, CancellationToken.None);
+            early?.Send();
+            var reply = await creating.ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoNode })
             {
                 await _zab.CreatePathAsync(path, CreateMode.Container).ConfigureAwait(false);
