@@ -20,9 +20,7 @@ internal static class DurableFiles
     private const int EINTR = 4, EBADF = 9, EACCES = 13, EINVAL = 22, ENOTTY = 25, F_FULLFSYNC = 51;
 
     // .NET's own methods return normally after a failed fsync. A DllImport would bypass a preloaded library's fsync.
-    private static readonly Lazy<FsyncFunction> Fsync = new(static () =>
-        Marshal.GetDelegateForFunctionPointer<FsyncFunction>(
-            NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fsync")));
+    private static readonly Lazy<FsyncFunction> Fsync = Export("fsync"), Fdatasync = Export("fdatasync");
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl, SetLastError = true)]
     private delegate int FsyncFunction(SafeFileHandle file);
@@ -85,6 +83,13 @@ internal static class DurableFiles
             throw new SyncFailedException(path, Marshal.GetPInvokeErrorMessage(error));
     }
 
+    /// <summary>Syncs a file's data and length on Linux. Its times would cost a commit of the file system.</summary>
+    public static void SyncData(SafeFileHandle handle, string path)
+    {
+        if (ErrorOf(() => Fdatasync.Value(handle)) is not 0 and var error)
+            throw new SyncFailedException(path, Marshal.GetPInvokeErrorMessage(error));
+    }
+
     /// <summary>Makes the creation or deletion of a file or folder durable.</summary>
     public static void SyncParent(string path) =>
         SyncFolder(Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))!);
@@ -115,6 +120,10 @@ internal static class DurableFiles
             _ = CloseDirectory(directory);
         }
     }
+
+    private static Lazy<FsyncFunction> Export(string name) => new(() =>
+        Marshal.GetDelegateForFunctionPointer<FsyncFunction>(
+            NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), name)));
 
     // Some file systems refuse to sync a read-only descriptor, which is the only kind that a folder can have.
     private static bool IsUnsupported(int error, bool isFolder) =>

@@ -181,6 +181,9 @@ internal sealed class HistoryActor : UntypedPersistentActor
                     EnsembleId = vote?.EnsembleId ?? 0,
                 });
                 break;
+            case DeleteMessagesFailure { Cause: SyncFailedException failed }:
+                Fail($"The journal of '{PersistenceId}' could not be written: {failed.Message}");
+                break;
             case DeleteMessagesFailure failure:
                 retries.Warn(
                     "deletion",

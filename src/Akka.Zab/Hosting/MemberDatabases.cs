@@ -41,17 +41,17 @@ internal sealed class MemberDatabases
         StoreSettings[] stores = [settings.Journal, settings.Snapshots];
         foreach (var store in stores.Where(store => store.IsPostgres).DistinctBy(store => store.ConnectionString))
             PostgresDatabase.Verify(store);
-        CreateFile(settings.Journal, folder.Journal, isSqliteJournal);
-        CreateFile(settings.Snapshots, folder.Snapshots, isExclusive: false);
+        CreateFile(settings.Journal, folder.Journal);
+        CreateFile(settings.Snapshots, folder.Snapshots);
         ConvertJournal();
         folder.JournalLock = JournalLock.Acquire(settings, Config);
     }
 
-    private void CreateFile(StoreSettings store, string file, bool isExclusive)
+    private void CreateFile(StoreSettings store, string file)
     {
         if (store.ConnectionString.Length == 0)
         {
-            SqliteFile.Prepare(file, isExclusive);
+            SqliteFile.Prepare(file);
             DataOwner.Verify(file, settings.ServerId);
         }
         else if (DatabaseFiles.NamedFile(store) is { } named)

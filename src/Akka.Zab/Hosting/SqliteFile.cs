@@ -15,12 +15,11 @@ internal static class SqliteFile
 
     /// <summary>Makes the file if it is not there, sets its write-ahead log, and verifies both.</summary>
     /// <param name="path">Where.</param>
-    /// <param name="isExclusiveJournal">Gives a new file the pages for that <see cref="JournalTable"/>.</param>
     /// <returns>The connection string for it.</returns>
     /// <exception cref="ConfigurationException">
     /// It cannot be used, or an acknowledged write could be lost with it.
     /// </exception>
-    public static string Prepare(string path, bool isExclusiveJournal = false)
+    public static string Prepare(string path)
     {
         var connectionString = ConnectionString(path);
         try
@@ -32,8 +31,6 @@ internal static class SqliteFile
             using var connection = new SqliteConnection(connectionString);
             connection.Open();
             Pragma(connection, "fullfsync = ON");
-            if (isExclusiveJournal)
-                Pragma(connection, $"page_size = {JournalTable.ExclusivePageBytes}");
             var mode = Pragma(connection, "journal_mode = WAL");
             if (!string.Equals(mode, "wal", StringComparison.OrdinalIgnoreCase))
                 throw new ConfigurationException(

@@ -24,6 +24,7 @@ internal sealed class JournalFile : IDisposable
     private readonly JournalTable schema;
     private readonly SqliteConnection connection;
     private readonly List<IDisposable> statements = [];
+    private readonly SyncedLog? log;
     private readonly RowInsertion insert;
     private readonly SqliteCommand begin, commit, rollback, highest, below, read, mark, delete, lowest;
 
@@ -53,10 +54,19 @@ internal sealed class JournalFile : IDisposable
             // SQLite's busy handler polls every few milliseconds; the provider's own retry would sleep for 150 ms.
             Run($"PRAGMA busy_timeout = {BusyTimeoutSeconds * 1000}");
             Run(SqliteTables.Durability);
-            Run($"PRAGMA wal_autocheckpoint = {CheckpointBytes / Number(Statement("PRAGMA page_size"))}");
+            var checkpointPages = CheckpointBytes / Number(Statement("PRAGMA page_size"));
+            Run($"PRAGMA wal_autocheckpoint = {checkpointPages}");
+            // In a shared file, another writer could commit between our commit and our sync.
+            if (isExclusive && OperatingSystem.IsLinux() && Statement("PRAGMA journal_mode").ExecuteScalar() is "wal")
+            {
+                log = new SyncedLog(connection.Handle!, config.ConnectionString, checkpointPages);
+                log.Recover();
+                Run(SyncedLog.Pragmas);
+            }
+
             schema = new JournalTable(connection, journal);
             if (config.AutoInitialize)
-                schema.Prepare(isExclusive);
+                Change(() => schema.Prepare(isExclusive));
             begin = Statement("BEGIN IMMEDIATE");
             commit = Statement("COMMIT");
             rollback = Statement("ROLLBACK");
@@ -95,6 +105,7 @@ internal sealed class JournalFile : IDisposable
     /// <summary>Inserts rows atomically. They are durable when it returns.</summary>
     /// <exception cref="SqliteException">No row was written.</exception>
     /// <exception cref="LostRowsException">A row would have no predecessor; none was written.</exception>
+    /// <exception cref="SyncFailedException">The rows may be lost, and every later call fails.</exception>
     public void Write(IReadOnlyList<JournalRow> rows)
     {
         // An application that embeds a member may use its plug-in for other persistent actors.
@@ -104,7 +115,7 @@ internal sealed class JournalFile : IDisposable
         // A single statement is its own transaction.
         if (rows.Count == 1 && !IsInTransaction)
         {
-            insert.Add(rows[0]);
+            Change(() => insert.Add(rows[0]));
             return;
         }
 
@@ -168,6 +179,7 @@ internal sealed class JournalFile : IDisposable
         foreach (var statement in statements)
             statement.Dispose();
         connection.Dispose();
+        log?.Dispose();
     }
 
     private bool IsInTransaction => raw.sqlite3_get_autocommit(connection.Handle) == 0;
@@ -191,19 +203,29 @@ internal sealed class JournalFile : IDisposable
         return statement;
     }
 
-    private static void Bind(SqliteCommand statement, params ReadOnlySpan<object> values)
+    private void Bind(SqliteCommand statement, params ReadOnlySpan<object> values)
     {
+        // A read could return rows that are not on the disk.
+        log?.ThrowIfFailed();
         for (var i = 0; i < values.Length; i++)
             statement.Parameters[i].Value = values[i];
     }
 
-    private static long Number(SqliteCommand statement, params ReadOnlySpan<object> values)
+    private long Number(SqliteCommand statement, params ReadOnlySpan<object> values)
     {
         Bind(statement, values);
         return statement.ExecuteScalar() as long? ?? 0;
     }
 
-    private void InTransaction(Action work)
+    private void Change(Action statements)
+    {
+        if (log is null)
+            statements();
+        else
+            log.Change(statements);
+    }
+
+    private void InTransaction(Action work) => Change(() =>
     {
         if (!IsInTransaction)
             begin.ExecuteNonQuery();
@@ -224,5 +246,5 @@ internal sealed class JournalFile : IDisposable
 
             throw;
         }
-    }
+    });
 }

@@ -15,9 +15,6 @@ internal sealed class JournalTable(SqliteConnection connection, EventJournalTabl
     /// <summary>The plug-in's setting by which a member says that the file is the one in its data folder.</summary>
     public const string ExclusiveKey = "exclusive-file";
 
-    /// <summary>The page size for an exclusive table. SQLite takes about five system calls for each page.</summary>
-    public const int ExclusivePageBytes = 16 << 10;
-
     private readonly string name = table.Name;
     private readonly JournalTableColumnNames columns = table.ColumnNames;
 

@@ -44,6 +44,7 @@ public sealed class FailingDiskTests : IDisposable
     internal static void Run(string root)
     {
         OnlyFoldersMayAnswerEbadf(root);
+        JournalSyncFaults.Run(root);
         foreach (var (writer, call) in _writers.SelectMany(_ => Enum.GetValues<FileCall>(), ValueTuple.Create))
         {
             for (var position = 1; ; position++)

@@ -29,6 +29,7 @@ internal sealed class FileFaults(FileCall call, int position, int error = FileFa
             return fails(0) ? -1 : syscall(SYS_pwrite64, f, b, n, at);
         }
         int fsync(int f) { return fails(1) ? -1 : syscall(SYS_fsync, f); }
+        int fdatasync(int f) { return fails(1) ? -1 : syscall(SYS_fdatasync, f); }
         int rename(const char *from, const char *to) {
             return fails(2) ? -1 : syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0);
         }

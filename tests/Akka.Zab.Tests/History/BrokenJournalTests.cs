@@ -44,6 +44,20 @@ public sealed class BrokenJournalTests : IDisposable
     }
 
     [Fact]
+    public void A_failed_deletion_stops_the_server_only_if_its_sync_has_failed()
+    {
+        using var kit = new Akka.TestKit.Xunit2.TestKit(Sqlite);
+        var supervisor = kit.CreateTestProbe();
+        var history = Start(kit, supervisor);
+        kit.ExpectMsg<Recovered>(Patience);
+
+        history.Tell(new DeleteMessagesFailure(new IOException("disk full"), 1));
+        history.Tell(new DeleteMessagesFailure(new SyncFailedException("journal.db-wal", "Input/output error"), 1));
+
+        Assert.Contains("Input/output error", supervisor.ExpectMsg<HistoryFailed>(Patience).Reason);
+    }
+
+    [Fact]
     public void A_damaged_row_stops_the_server_with_a_sentence_that_says_which()
     {
         using (var kit = new Akka.TestKit.Xunit2.TestKit(Sqlite))

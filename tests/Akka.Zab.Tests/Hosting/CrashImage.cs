@@ -2,18 +2,30 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.History;
+using Akka.Zab.Tests.Journal;
 
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>The data folder of a single server, as a crash and as a clean stop leave it, with snapshots and deleted rows.</summary>
-public sealed class CrashImage : IAsyncLifetime
+public class CrashImage : IAsyncLifetime
 {
     public const int Znodes = 260;
 
     private readonly string root = Directory.CreateTempSubdirectory("zab-image-").FullName;
 
+    /// <summary>The page size of a journal that exists before the first start; null for a new journal.</summary>
+    public virtual int? PageBytes => null;
+
     public async Task InitializeAsync()
     {
+        if (PageBytes is not null)
+        {
+            var journal = Path.Combine(root, "stopped", "journal.db");
+            OwnerOnly.CreateFolder(Path.Combine(root, "stopped"));
+            OwnerOnly.CreateFile(journal);
+            SqliteRows.Of($"Data Source={journal};Pooling=False", $"PRAGMA page_size = {PageBytes}; VACUUM");
+        }
+
         var system = ActorSystem.Create("zab", ConfigOf(Path.Combine(root, "stopped")));
         var member = Zab.Get(system);
         await using (var client = await ZabClient.ConnectAsync(system, []))
@@ -82,4 +94,10 @@ public sealed class CrashImage : IAsyncLifetime
         foreach (var file in Directory.GetFiles(from).Where(static file => Path.GetFileName(file) is not ("lock" or [.., 's', 'h', 'm'])))
             File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
     }
+}
+
+/// <summary>A folder whose journal has the pages of release 0.7.</summary>
+public sealed class LargePageImage : CrashImage
+{
+    public override int? PageBytes => 16 << 10;
 }

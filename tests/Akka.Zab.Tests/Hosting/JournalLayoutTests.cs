@@ -21,13 +21,13 @@ public sealed class JournalLayoutTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(OtherPlugIn, "4096")]
-    [InlineData("akka.zab.journal.class = \"Akka.Zab.Journal.SqliteJournal, Akka.Zab\"", "16384")]
-    public async Task Only_a_table_without_indexes_gets_large_pages(string settings, string pageBytes)
+    [InlineData(OtherPlugIn)]
+    [InlineData("")]
+    public async Task A_new_journal_has_pages_of_4_KiB(string settings)
     {
         await RunAsync(settings, static (_, _) => Task.CompletedTask);
 
-        Assert.Equal([pageBytes], SqliteRows.Of(DataSource, "PRAGMA page_size"));
+        Assert.Equal(["4096"], SqliteRows.Of(DataSource, "PRAGMA page_size"));
     }
 
     [Theory]

@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Zab.Tests.Hosting;
 
-public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output) : IClassFixture<CrashImage>
+public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper output)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
@@ -108,11 +108,11 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
     }
 
     [Fact]
-    public void The_journal_of_a_new_server_has_large_pages_and_no_index()
+    public void A_journal_keeps_its_page_size_and_has_no_index()
     {
         var folder = image.Folder(crashed: false);
 
-        Assert.Equal(["16384"], Ask(folder, "journal.db", "PRAGMA page_size"));
+        Assert.Equal([$"{image.PageBytes ?? 4096}"], Ask(folder, "journal.db", "PRAGMA page_size"));
         Assert.Equal(["journal"], Ask(folder, "journal.db", "SELECT name FROM sqlite_master"));
     }
 
@@ -218,4 +218,10 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
         File.ReadAllBytes(Path.Combine(folder, "journal.db")), File.ReadAllBytes(WriteAheadLog.Of(Path.Combine(folder, "journal.db"))),
         File.ReadAllBytes(Path.Combine(folder, "snapshots.db")),
     ];
+
+    public sealed class SmallPages(CrashImage image, ITestOutputHelper output)
+        : StorageCheckTests(image, output), IClassFixture<CrashImage>;
+
+    public sealed class LargePages(LargePageImage image, ITestOutputHelper output)
+        : StorageCheckTests(image, output), IClassFixture<LargePageImage>;
 }

@@ -11,7 +11,7 @@ namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>What real members do with damaged files.</summary>
 [Trait("Tier", "System")]
-public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashImage>
+public abstract class StorageRepairTests(CrashImage image)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
@@ -227,4 +227,8 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         await using var client = await ZabClient.ConnectAsync(system, []);
         Assert.Equal("the-value"u8.ToArray(), (await client.GetDataAsync("/kept")).Data);
     }
+
+    public sealed class SmallPages(CrashImage image) : StorageRepairTests(image), IClassFixture<CrashImage>;
+
+    public sealed class LargePages(LargePageImage image) : StorageRepairTests(image), IClassFixture<LargePageImage>;
 }

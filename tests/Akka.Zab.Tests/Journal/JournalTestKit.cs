@@ -35,7 +35,6 @@ public abstract class JournalTestKit : IDisposable
     /// <summary>Creates the file as a new server does in its data folder.</summary>
     protected void CreateExclusiveFile()
     {
-        SqliteFile.Prepare(Path.Combine(Folder, "journal.db"), isExclusiveJournal: true);
         using var journal = Open(PlugIn.Own, $"{JournalTable.ExclusiveKey} = on");
         journal.Read();
     }

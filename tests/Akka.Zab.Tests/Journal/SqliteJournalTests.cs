@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Persistence;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
@@ -103,11 +104,12 @@ public sealed class SqliteJournalTests : JournalTestKit
     }
 
     /// <summary>Writes wait for a checkpoint, so its size limits their pause.</summary>
-    [Fact]
-    public void Larger_pages_do_not_make_checkpoints_larger()
+    [Theory]
+    [InlineData(4096, "on"), InlineData(16384, "on"), InlineData(16384, "off")]
+    public void Larger_pages_do_not_make_checkpoints_larger(int pageBytes, string exclusive)
     {
-        CreateExclusiveFile();
-        using var journal = Open(PlugIn.Own);
+        Ask($"PRAGMA page_size = {pageBytes}; VACUUM");
+        using var journal = Open(PlugIn.Own, $"{JournalTable.ExclusiveKey} = {exclusive}");
 
         for (var i = 1; i <= 40; i++)
             journal.Write(i, new BatchAppended(i, i, new byte[256 << 10], 0));
