@@ -182,7 +182,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 });
                 break;
             case DeleteMessagesFailure { Cause: SyncFailedException failed }:
-                Fail($"The journal of '{PersistenceId}' could not be written: {failed.Message}");
+                Fail(failed.Message);
                 break;
             case DeleteMessagesFailure failure:
                 retries.Warn(
@@ -202,9 +202,10 @@ internal sealed class HistoryActor : UntypedPersistentActor
         Fail($"The journal of '{PersistenceId}' refused row {sequenceNr}: {cause.Message}");
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        Report(new HistoryFailed(
-            $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: "
-            + Innermost(reason).Message));
+        Report(new HistoryFailed(reason is SyncFailedException
+            ? reason.Message
+            : $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: "
+                + Innermost(reason).Message));
 
     private void Append(AppendBatch append)
     {

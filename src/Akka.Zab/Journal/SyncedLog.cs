@@ -85,7 +85,7 @@ internal sealed class SyncedLog : IDisposable
         }
         catch (SqliteException e) when (IsFailedSync(e.SqliteExtendedErrorCode))
         {
-            throw Fail(new SyncFailedException(_path, e.Message));
+            throw Fail(new SyncFailedException($"{_path} or its database", e.Message));
         }
     }
 
