@@ -43,7 +43,7 @@ internal static class HistoryPrint
     /// <summary>Says how the data or the ACL of a znode changes.</summary>
     public static string Change(PastZnode from, PastZnode to, bool data, bool acl) => string.Join("; ", new[]
     {
-        data ? $"{TerminalText.Preview(from.Data)} -> {TerminalText.Preview(to.Data)}" : null,
+        data ? ValueChange.Describe(from.Data, to.Data) : null,
         acl ? $"ACL {TerminalText.Escape($"{string.Join(',', from.Acl.Select(ZnodePrint.Entry))} -> {string.Join(',', to.Acl.Select(ZnodePrint.Entry))}")}" : null,
     }.OfType<string>());
 

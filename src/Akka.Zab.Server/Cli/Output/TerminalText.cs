@@ -7,7 +7,7 @@ namespace Akka.Zab.Server.Cli.Output;
 /// <summary>Makes text that clients have chosen safe to print.</summary>
 internal static class TerminalText
 {
-    const int PreviewLength = 60;
+    public const int PreviewLength = 60;
 
     /// <summary>Escapes the characters that a terminal would interpret or hide.</summary>
     public static string Escape(string text) =>
