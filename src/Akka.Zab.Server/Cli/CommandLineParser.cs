@@ -16,6 +16,13 @@ internal static class CommandLineParser
             configuration.ResponseFileTokenReplacer = null;
             configuration.EnablePosixBundling = false;
         }
+        if (arguments is ["set", ..] && arguments.TakeWhile(word => word != "--")
+            .Any(word => word.Split('=', ':') is ["-p" or "--parents", _, ..]))
+        {
+            // The parser would split "-p:Name=1" into the option and the value "Name=1".
+            var options = root.Subcommands.Single(command => command.Name == "set").Options;
+            options.Remove(options.Single(option => option.Name == "--parents"));
+        }
         if (arguments is ["create", ..])
         {
             var options = arguments.TakeWhile(argument => argument != "--").ToArray();

@@ -52,7 +52,7 @@ internal static class ZabCommand
         new(
             "Write znodes",
             (WriteCommands.Create(), "Create a znode"),
-            (WriteCommands.Set(), "Replace a znode's data"),
+            (SetCommand.Create(), "Replace a znode's data"),
             (WriteCommands.Delete(), "Delete a znode or a subtree")),
         new(
             "Limit access and size",

@@ -45,7 +45,7 @@ public class HelpTests
 
     [Fact]
     public void Only_the_commands_that_use_the_default_ACL_list_it() => Assert.Equal(
-        ["zab create", "zab import", "zab lock"],
+        ["zab create", "zab import", "zab lock", "zab set"],
         _commands.Keys.Where(name => OptionsOf(name["zab ".Length..]).Contains("--default-acl")).Order());
 
     [Theory]

@@ -36,7 +36,7 @@ internal static class AtOption
         if (hidden is not null) throw new NoAuthException(TerminalText.Escape(hidden));
     }
 
-    static async Task<HistoryPoint> ResolveAsync(ZabClient client, HistoryPoint at, CancellationToken stop)
+    public static async Task<HistoryPoint> ResolveAsync(ZabClient client, HistoryPoint at, CancellationToken stop)
     {
         await client.SyncAsync(stop);
         var position = await client.ResolvePointAsync(at, stop);

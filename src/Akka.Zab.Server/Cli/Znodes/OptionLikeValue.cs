@@ -27,7 +27,7 @@ internal static partial class OptionLikeValue
             return $"{problem}. To read the value from standard input, give \"-\" as the value: - < FILE.";
         var root = command.Parents.OfType<Command>().Single();
         var own = command.Options.Concat(root.Options.Where(static option => option.Recursive));
-        if (Find(name, own) is { } meant)
+        if ((name is "-p" or "--parents" ? name : Find(name, own)) is { } meant)
             return meant == name ? $"{name} is in one argument with other text." : $"{problem}; did you mean {meant}?";
         var other = root.Subcommands.Single(one => one.Name == (command.Name == "set" ? "create" : "set"));
         return Find(name, other.Options) is { } foreign ? $"{problem}; only \"{other.Name}\" has {foreign}." : null;

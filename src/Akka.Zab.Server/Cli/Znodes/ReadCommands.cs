@@ -42,13 +42,20 @@ internal static class ReadCommands
     public static Command List()
     {
         var recursive = new Option<bool>("--recursive", "-R") { Description = "List all descendants, with their full paths." };
+        var values = new Option<bool>("--values") { Description = "Print each value after its path. Implies -R." };
         var at = AtOption.Create();
         var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services");
         command.Command.Options.Add(recursive);
+        command.Command.Options.Add(values);
         command.Command.Options.Add(at);
         return command.Reads(async (client, request, stop) =>
         {
             await client.SyncAsync(stop);
+            if (request.Line.GetValue(values))
+            {
+                await ValueListing.PrintAsync(client, request, request.Line.GetValue(at), stop);
+                return;
+            }
             var names = request.Line.GetValue(at) is { } point ? await AtOption.ListAsync(client, request.Path, point, request.Line.GetValue(recursive), stop)
                 : request.Line.GetValue(recursive) ? DescendantsAsync(client, request.Path, stop)
                 : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal).ToAsyncEnumerable();

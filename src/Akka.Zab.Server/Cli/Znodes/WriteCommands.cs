@@ -5,7 +5,7 @@ using Akka.Zab.Server.Cli.Acls;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
-/// <summary><c>zab create</c>, <c>set</c> and <c>delete</c>.</summary>
+/// <summary><c>zab create</c> and <c>delete</c>.</summary>
 internal static class WriteCommands
 {
     public static Command Create()
@@ -43,7 +43,7 @@ internal static class WriteCommands
     /// Creates a znode. Missing parents get its ACL, because anyone can replace the child of an open parent. They are
     /// part of its transaction, so that a refusal leaves no locked parent behind.
     /// </summary>
-    static async Task<CreatedReply> CreateAsync(
+    public static async Task<CreatedReply> CreateAsync(
         ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
     {
         if (options.Parents == MissingParents.Refuse) return await CreateChildAsync(client, path, data, options, stop);
@@ -87,18 +87,6 @@ internal static class WriteCommands
         }
     }
 
-    public static Command Set()
-    {
-        var version = VersionOption();
-        var command = new ZnodeCommand("set", "Sets the data of a znode.", "zab set /config/port 8081");
-        command.Command.Options.Add(version);
-        return command.Writes(new ValueArgument(isRequired: true), async (client, request, data, stop) =>
-        {
-            var stat = await client.SetDataAsync(request.Path, data, request.Line.GetValue(version), stop);
-            if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, stat));
-        });
-    }
-
     public static Command Delete()
     {
         var version = VersionOption();
@@ -122,7 +110,7 @@ internal static class WriteCommands
         });
     }
 
-    static Option<int> VersionOption() => new("--version-is")
+    public static Option<int> VersionOption() => new("--version-is")
     {
         Description = "Change nothing unless the data has this version.",
         HelpName = "N",

@@ -38,13 +38,6 @@ internal sealed class ZnodeCommand
         return WithSharedOptions();
     }
 
-    /// <summary>Sets an action that writes a value. The value is read before connecting, so bad or slow input needs no session.</summary>
-    public Command Writes(ValueArgument value, Func<ZabClient, ZnodeRequest, byte[], CancellationToken, Task> write)
-    {
-        Command.Arguments.Add(value.Argument);
-        return Writes(value.Read, write);
-    }
-
     /// <summary>Sets an action whose input is parsed before connecting.</summary>
     public Command Writes<T>(Func<ParseResult, T> read, Func<ZabClient, ZnodeRequest, T, CancellationToken, Task> write)
     {

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Akka.Zab.Admin.Znodes;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.History;
+using Akka.Zab.Server.Cli.Output;
+
+namespace Akka.Zab.Server.Cli.Znodes;
+
+/// <summary><c>zab set</c>.</summary>
+internal sealed class SetCommand
+{
+    private readonly Option<int> _version = WriteCommands.VersionOption();
+    private readonly ValueArgument _value = new(isRequired: true);
+
+    private readonly Option<bool> _parents = new("--parents", "-p")
+    {
+        Description = "Create the znode and its parents if they are missing.",
+        // The option must not take a value of "true" or "false" for its own.
+        Arity = ArgumentArity.Zero,
+    };
+
+    public static Command Create()
+    {
+        var set = new SetCommand();
+        var command = new ZnodeCommand(
+            "set", "Sets the data of a znode.", "zab set -p /config/port 8081",
+            new EnsembleSession { UsesDefaultAcl = true });
+        command.Command.Options.Add(set._parents);
+        command.Command.Options.Add(set._version);
+        command.Command.Arguments.Add(set._value.Argument);
+        return command.Writes(set.Read, set.RunAsync);
+    }
+
+    private static async Task<Stat> SetAsync(ZabClient client, string path, Input input, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await client.SetDataAsync(path, input.Data, input.Version, stop);
+            }
+            catch (NoNodeException) when (input is { Creates: true, Version: -1 })
+            {
+                try
+                {
+                    var options = new CreateOptions { Parents = MissingParents.Create };
+                    return (await WriteCommands.CreateAsync(client, path, input.Data, options, stop)).Stat;
+                }
+                catch (ZabException e) when (e.Error == ZabError.NodeExists)
+                {
+                    // Another client has created it first.
+                }
+            }
+        }
+    }
+
+    /// <summary>Sets empty input, which may come from a filter that has failed.</summary>
+    private static async Task<Stat> EmptyAsync(ZabClient client, string path, Input input, CancellationToken stop)
+    {
+        var before = (await client.CallAsync(new Exists(path), stop) as StatReply)?.Stat;
+        var stat = await SetAsync(client, path, input, stop);
+        if (stat.Version == 0 || (before is { DataLength: 0 } empty && empty.Version + 1 == stat.Version)) return stat;
+        Console.Error.WriteLine(
+            $"zab: warning: Standard input was empty, so {TerminalText.Escape(path)} has lost its data. "
+            + $"If the servers keep a history, this brings it back: zab undo {HistoryPrint.Zxid(stat.ModifiedZxid)}");
+        return stat;
+    }
+
+    private Input Read(ParseResult parsed)
+    {
+        var path = parsed.GetResult(parsed.CommandResult.Command.Arguments[0])!.Tokens[0];
+        var isValue = parsed.GetValue(_value.Argument) is null && parsed.Tokens
+            .SkipWhile(token => !ReferenceEquals(token, path))
+            .Any(static token => token is { Type: TokenType.Option, Value: "-p" });
+        if (!isValue) return new Input(_value.Read(parsed), parsed.GetValue(_version), parsed.GetValue(_parents));
+        Console.Error.WriteLine("warning: -p is the only value, so it is stored. Put \"--\" before it to confirm.");
+        var creates = parsed.GetResult(_parents)!.IdentifierTokenCount > 1;
+        return new Input([.. "-p"u8], parsed.GetValue(_version), creates);
+    }
+
+    private async Task RunAsync(ZabClient client, ZnodeRequest request, Input input, CancellationToken stop)
+    {
+        var stat = input.Data is [] && request.Line.GetValue(_value.Argument) == "-"
+            ? await EmptyAsync(client, request.Path, input, stop)
+            : await SetAsync(client, request.Path, input, stop);
+        if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, stat));
+    }
+
+    private sealed record Input(byte[] Data, int Version, bool Creates);
+}

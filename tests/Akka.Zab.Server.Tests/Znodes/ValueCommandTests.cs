@@ -1,0 +1,82 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.History;
+
+namespace Akka.Zab.Server.Tests.Znodes;
+
+/// <summary>Setting, listing and comparing values.</summary>
+public sealed class ValueCommandTests(ScriptServer server) : IClassFixture<ScriptServer>
+{
+    private readonly string _root = $"/{Guid.NewGuid():N}";
+
+    [Theory]
+    [InlineData("world:anyone:cdrwa"), InlineData("ip:127.0.0.1:cdrwa")]
+    public async Task Concurrent_sets_create_a_znode_with_its_parents(string acl)
+    {
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => SetAsync($"{_root}/a/b -p true --default-acl {acl}")));
+
+        var reply = await server.Client.GetDataAsync($"{_root}/a/b");
+        Assert.Equal(("true", 7), (Encoding.UTF8.GetString(reply.Data!), reply.Stat.Version));
+        Assert.StartsWith((await server.Client.GetAclAsync(_root)).Acl[0].Scheme, acl);
+    }
+
+    [Theory]
+    [InlineData("PATH -p", "-p"), InlineData("-p PATH -- -p", "-p"), InlineData("PATH -pSecret", "-pSecret")]
+    [InlineData("-p PATH", "old"), InlineData("PATH --parents", "old"), InlineData("PATH -p=1", "old")]
+    public async Task The_option_is_stored_only_in_the_place_of_the_value(string line, string stored)
+    {
+        await server.Client.CreateAsync(_root, "old"u8.ToArray());
+
+        await SetAsync(line.Replace("PATH", _root));
+
+        Assert.Equal(stored, Encoding.UTF8.GetString((await server.Client.GetDataAsync(_root)).Data!));
+    }
+
+    [Fact, Trait("Tier", "System")]
+    public async Task Empty_input_that_replaces_data_prints_the_undo_command()
+    {
+        await server.Client.CreateAsync(_root, []);
+        var empty = $"true | $ZAB set {_root} - 2>&1";
+        Assert.Equal("", await server.RunAsync(empty));
+        await server.Client.SetDataAsync(_root, [7]);
+
+        var warning = await server.RunAsync(empty);
+
+        Assert.Empty((await server.Client.GetDataAsync(_root)).Data!);
+        await server.RunAsync($"$ZAB undo {warning.Split("zab undo ")[1]} --yes");
+        Assert.Equal([7], (await server.Client.GetDataAsync(_root)).Data!);
+    }
+
+    [Fact, Trait("Tier", "System")]
+    public async Task Each_readable_value_is_listed_on_one_line()
+    {
+        await server.Client.CreateAsync(_root, []);
+        await server.Client.CreateAsync($"{_root}/b", "\"x\"\n\e"u8.ToArray());
+        var then = (await server.Client.CreateAsync($"{_root}/b/c", [0xFF])).Stat.CreatedZxid;
+        await server.Client.CreateAsync($"{_root}/a", [], new CreateOptions { Acl = [new(0, "sasl", "app")] });
+        var list = $"$ZAB ls -R --values {_root} 2>/dev/null";
+
+        Assert.Equal($"{_root}/b\t\"x\"\\u000a\\u001b\n{_root}/b/c\t(1 bytes)", await server.RunAsync(list, 1));
+        var json = JsonNode.Parse(await server.RunAsync($"{list} --json --at 0x{then:x}"))!;
+        Assert.Equal(("\"x\"\n\e", "/w=="), ($"{json[0]!["text"]}", $"{json[1]!["base64"]}"));
+    }
+
+    [Theory]
+    [InlineData(0, 0), InlineData(58, 0), InlineData(5000, 0), InlineData(0, 100), InlineData(70, 5000)]
+    public void A_change_shows_its_first_and_last_difference(int before, int between)
+    {
+        PastZnode Value(int n) => new("/", default)
+        {
+            Data = Encoding.UTF8.GetBytes($"{new string('ö', before)}a={n}{new string('.', between)}b={n}{'.',500}"),
+        };
+
+        var shown = HistoryPrint.Change(Value(1), Value(2), data: true, acl: false);
+
+        Assert.Matches("a=1.*b=1.* -> .*a=2.*b=2", shown);
+        Assert.InRange(shown.Length, 0, 900);
+    }
+
+    private async Task SetAsync(string line) =>
+        await InProcessCommand.RunAsync(["set", "--servers", server.Address, .. line.Split(' ')]);
+}
