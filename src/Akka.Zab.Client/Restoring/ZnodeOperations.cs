@@ -67,7 +67,7 @@ internal sealed class ZnodeOperations
     {
         var counters = _to.IsExtended ? _write.Counters : default;
         var own = IsAtomic || counters == default ? Permissions.None : Permissions.Write | Permissions.Admin;
-        var isInterim = !_to.Grants(wanted.Acl, _write.ForChildren | own);
+        var isInterim = !_write.MayInherit && !_to.Grants(wanted.Acl, _write.ForChildren | own);
         var isWithheld = isInterim && MustWithhold(wanted);
         var acl = isInterim ? Interim(wanted.Acl) : wanted.Acl;
         AddCreate(new Create(_path, isWithheld ? null : wanted.Data, acl, wanted.Mode)

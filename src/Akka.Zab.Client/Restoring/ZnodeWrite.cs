@@ -9,7 +9,7 @@ internal sealed record ZnodeWrite(string Path, UndoActions Actions, PastZnode? C
 {
     public Counters Counters { get; init; }
 
-    /// <summary>True if it is created only as a missing parent, and so has no ACL to restore.</summary>
+    /// <summary>True if it has no ACL to restore, and is created like any new znode.</summary>
     public bool MayInherit { get; init; }
 
     /// <summary>True if the same run has created its parent with the open ACL.</summary>

@@ -14,9 +14,10 @@ internal static class ExportReader
 {
     private const long MaxTimeToLiveMs = (1L << 40) - 1;
 
-    public static async Task<SubtreeExport> ReadAsync(Stream file, CancellationToken cancellationToken)
+    public static async Task<SubtreeExport> ReadAsync(Stream file, bool needsAcls, CancellationToken cancellationToken)
     {
-        var export = await SubtreeExport.FillAsync(znodes => ParseAsync(file, new EntrySink(znodes), cancellationToken)).ConfigureAwait(false);
+        var export = await SubtreeExport.FillAsync(
+            znodes => ParseAsync(file, new EntrySink(znodes, needsAcls), cancellationToken)).ConfigureAwait(false);
         if (FaultOfStructure(export) is not { } fault) return export;
         export.Dispose();
         throw fault;
@@ -108,7 +109,7 @@ internal static class ExportReader
         return null;
     }
 
-    private static ExportedZnode ToZnode(ZnodeJson json, string path)
+    private static ExportedZnode ToZnode(ZnodeJson json, string path, bool needsAcl)
     {
         if (UnknownField(json.Others) is { } unknown) throw Invalid(path, unknown);
         var type = (ZnodeType)Array.IndexOf(ExportFormat.TypeNames, json.Type);
@@ -118,19 +119,21 @@ internal static class ExportReader
         if (json.Sequence < 0) throw Invalid(path, "\"sequence\" must be 0 or more.");
         if (json.HasText == (json.Base64 is not null))
             throw Invalid(path, "The znode needs either \"text\" or \"base64\". For null data, write \"text\": null.");
-        if (json.Acl is not { Count: > 0 }) throw Invalid(path, "\"acl\" needs at least one entry, such as \"world:anyone:rwcda\".");
+        if (needsAcl && json.Acl is not { Count: > 0 })
+            throw Invalid(path, "\"acl\" needs at least one entry, such as \"world:anyone:rwcda\".");
 
         var data = json.Text is null ? json.Base64 : Encoding.UTF8.GetBytes(json.Text);
-        Acl[] acl = [.. json.Acl.Select(entry => ToAcl(entry ?? "", path))];
+        Acl[] acl = [.. (json.Acl ?? []).Select(entry => ToAcl(entry ?? "", path, needsAcl))];
         return new ExportedZnode(path, data, acl, type, json.TtlMs ?? 0) { Sequence = json.Sequence };
     }
 
-    private static Acl ToAcl(string text, string path)
+    private static Acl ToAcl(string text, string path, bool isNeeded)
     {
         // An id may contain colons, but a scheme and the permissions cannot.
         var (first, last) = (text.IndexOf(':', StringComparison.Ordinal), text.LastIndexOf(':'));
         if (first < 1 || last <= first + 1 || PermissionText.Parse(text[(last + 1)..]) is not { } permissions)
         {
+            if (!isNeeded) return new Acl(Permissions.None, "", "");
             throw Invalid(
                 path, $"The ACL entry \"{JsonEncodedText.Encode(text)}\" is not SCHEME:ID:PERMISSIONS, "
                 + $"with letters from {PermissionText.BitOrder}.");
@@ -144,7 +147,7 @@ internal static class ExportReader
     private static InvalidDataException Invalid(string path, string cause) => new($"{path}: {cause}");
 
     /// <summary>The collection that the parser fills. It moves each entry to the spool instead of keeping it.</summary>
-    internal sealed class EntrySink(ZnodeSpool znodes) : Collection<ZnodeJson?>, ICollection
+    internal sealed class EntrySink(ZnodeSpool znodes, bool needsAcls) : Collection<ZnodeJson?>, ICollection
     {
         public int Parsed { get; private set; }
 
@@ -162,7 +165,7 @@ internal static class ExportReader
             {
                 if ((item?.Path is null ? "It has no \"path\"." : PathSyntax.Describe(item.Path)) is { } invalid)
                     throw new InvalidDataException($"Entry {Parsed} of \"znodes\": {invalid}");
-                znodes.Add(ToZnode(item!, item!.Path!));
+                znodes.Add(ToZnode(item!, item!.Path!, needsAcls));
             }
             catch (InvalidDataException e)
             {

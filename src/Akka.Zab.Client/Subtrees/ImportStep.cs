@@ -59,14 +59,19 @@ internal readonly record struct ImportDecision(
 {
     public static ImportDecision Create { get; } = new(ImportAction.Create, Writes: UndoActions.Create);
 
+    /// <summary>True if the destination decides the ACL, and not the export.</summary>
+    public bool IgnoresAcl { get; init; }
+
     /// <summary>Decides about a znode that exists.</summary>
     /// <param name="source">The exported znode.</param>
     /// <param name="data">The current data; null if the client may not read it.</param>
     /// <param name="acl">The current ACL.</param>
     /// <param name="overwrite">False to make a difference a conflict.</param>
-    public static ImportDecision ForExisting(ExportedZnode source, DataReply? data, AclReply acl, bool overwrite)
+    /// <param name="keepsAcl">True if any ACL counts as equal.</param>
+    public static ImportDecision ForExisting(
+        ExportedZnode source, DataReply? data, AclReply acl, bool overwrite, bool keepsAcl = false)
     {
-        var sameAcl = ImportAcls.AreSame(acl.Acl, source.Acl);
+        var sameAcl = keepsAcl || ImportAcls.AreSame(acl.Acl, source.Acl);
         var isInterim = !sameAcl && InterimAcl.Is(acl.Acl, source.Acl);
         if (data is null && !isInterim) return new(ImportAction.Unreadable);
         if (acl.Stat.EphemeralOwner != 0) return new(ImportAction.Conflict, "an ephemeral znode has this path");

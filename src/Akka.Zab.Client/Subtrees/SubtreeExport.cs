@@ -95,7 +95,7 @@ public sealed class SubtreeExport : IDisposable
     public static Task<SubtreeExport> LoadAsync(Stream file, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(file);
-        return ExportReader.ReadAsync(file, cancellationToken);
+        return ExportReader.ReadAsync(file, needsAcls: true, cancellationToken);
     }
 
     /// <summary>Writes the export as indented JSON in UTF-8. Equal subtrees give equal bytes.</summary>

@@ -11,10 +11,20 @@ public sealed class SubtreeImport
     private readonly ImportDecision[] _decisions;
     private readonly Stack<ImportStep> _ancestors = new();
     private readonly ImportCounters _counters = new();
-    private Destination _destination = new();
+    private readonly Destination _destination;
+    private readonly ImportOptions _options;
+    private readonly ImportAclPolicy _acls;
 
-    private SubtreeImport(ZabClient client, SubtreeExport export, string root) =>
-        (_client, _export, _root, _decisions) = (client, export, root, new ImportDecision[export.Znodes.Count]);
+    private SubtreeImport(ZabClient client, SubtreeExport export, ImportOptions options, Destination destination)
+    {
+        (_client, _export, _options, _root) = (client, export, options, options.To ?? export.Root);
+        _decisions = new ImportDecision[export.Znodes.Count];
+        // ZooKeeper does not announce its request limit.
+        _destination = destination.IsExtended ? destination : destination with { TransactionBytes = 0 };
+        _acls = new ImportAclPolicy(
+            destination.IsExtended ? options : options with { ServersInherit = false }, _root != export.Root,
+            client.DefaultAcl, client.ChrootPath is not null);
+    }
 
     /// <summary>Sentences for people about the sequence counters that the import cannot restore.</summary>
     public IEnumerable<string> Warnings => _counters.Warnings;
@@ -24,11 +34,23 @@ public sealed class SubtreeImport
     public IEnumerable<ImportStep> Steps =>
         _ancestors.Concat(_export.Znodes.Select((znode, i) => new ImportStep(PathOf(znode), znode, _decisions[i])));
 
+    /// <summary>Sentences for the user of <c>zab import</c> about ACLs that may be unintended.</summary>
+    internal IEnumerable<string> AclWarnings => _acls.Warnings;
+
+    /// <summary>The result of <see cref="ImportOptions.Prune"/>.</summary>
+    internal SubtreePrune Prune { get; private set; } = SubtreePrune.None;
+
+    /// <summary>True if the plan writes or deletes anything.</summary>
+    internal bool HasChanges =>
+        Prune.Deleted.Count > 0 || _decisions.Any(static decision => decision.Writes != UndoActions.None);
+
     /// <summary>Compares an export with the ensemble, and changes nothing.</summary>
     /// <param name="client">The client, which <see cref="ApplyAsync"/> uses too.</param>
     /// <param name="export">The subtree to import. Dispose it only after the import.</param>
     /// <param name="to">
     /// The new path of the subtree's root; null for its original path. Missing ancestors get the default ACL.
+    /// At another path on Akka.Zab, an open znode inherits as in any create, or keeps its ACL if it exists. That does
+    /// not apply if the export has it below a protected znode.
     /// </param>
     /// <param name="overwrite">True to overwrite znodes whose data or ACL differs; false to make them conflicts.</param>
     /// <param name="progress">Receives the number of znodes compared so far.</param>
@@ -36,20 +58,32 @@ public sealed class SubtreeImport
     /// <exception cref="BadArgumentsException">The destination is invalid, or a znode would be within <c>/zookeeper</c>.</exception>
     /// <exception cref="InvalidAclException">An ACL of the export is invalid or masked.</exception>
     /// <exception cref="ZabException">Another request failed.</exception>
-    public static async Task<SubtreeImport> PlanAsync(
+    public static Task<SubtreeImport> PlanAsync(
         ZabClient client, SubtreeExport export, string? to = null, bool overwrite = false, IProgress<int>? progress = null,
+        CancellationToken cancellationToken = default) =>
+        PlanWithAsync(client, export, new ImportOptions(to, overwrite), progress, cancellationToken);
+
+    internal static async Task<SubtreeImport> PlanWithAsync(
+        ZabClient client, SubtreeExport export, ImportOptions options, IProgress<int>? progress = null,
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(export);
-        var root = to ?? export.Root;
+        var root = options.To ?? export.Root;
         ZnodePath.Check(root);
-        var import = new SubtreeImport(client, export, root);
-        foreach (var znode in export.Znodes) import.Check(znode);
-        await import.ReadDestinationAsync(overwrite, cancellationToken).ConfigureAwait(false);
-        await import.CompareAllAsync(overwrite, progress, cancellationToken).ConfigureAwait(false);
-        if (Counters.NumberIn(root) >= 0 && import._decisions[0].Action == ImportAction.Create)
+        foreach (var znode in export.Znodes)
+            Check(client, znode, ZnodePath.Move(znode.Path, export.Root, root), options.DataOnly);
+        var setsAcls = !options.DataOnly
+            && (options.Overwrite || export.Znodes.Any(static znode => !znode.Acl.SequenceEqual(Acl.Open)));
+        var destination = await Destination.ReadAsync(client, setsAcls, cancellationToken).ConfigureAwait(false);
+        var import = new SubtreeImport(client, export, options, destination);
+        await import.ReadDestinationAsync(cancellationToken).ConfigureAwait(false);
+        await import.CompareAllAsync(progress, cancellationToken).ConfigureAwait(false);
+        var isNew = import._decisions[0].Action == ImportAction.Create;
+        if (Counters.NumberIn(root) >= 0 && isNew)
             import._counters.Warn(ZnodePath.Parent(root), "the file has a sequential znode without that parent");
+        if (options.Prune && !isNew && import._decisions[0].Action != ImportAction.Skip)
+            await import.PlanPruneAsync(cancellationToken).ConfigureAwait(false);
         return import;
     }
 
@@ -75,11 +109,15 @@ public sealed class SubtreeImport
             throw new InvalidOperationException($"Nothing was imported, because of a conflict at {conflict.Path}: {conflict.Reason}.");
 
         var writes = Steps.Where(static step => step.Decision.Writes != UndoActions.None).Select(WriteOf);
+        if (_destination.IsExtended) writes = Prune.With(writes);
         var transactions = RestoreTransactions.Of(writes, _destination);
         if (TransactionPacker.RequireSizes(transactions, _destination) > 1 && _destination.IsExtended)
             transactions = RestoreChecks.Of(writes, _destination).Concat(transactions);
         var done = 0;
         await WritePipeline.SendAsync(_client, transactions, Report, cancellationToken).ConfigureAwait(false);
+        // Without checks in advance, only the writes show a conflict, so the deletions follow them.
+        var deletions = _destination.IsExtended ? [] : RestoreTransactions.Of(Prune.With([]), _destination);
+        await WritePipeline.SendAsync(_client, deletions, Report, cancellationToken).ConfigureAwait(false);
 
         void Report(WriteRequest transaction)
         {
@@ -94,7 +132,7 @@ public sealed class SubtreeImport
         var wanted = new PastZnode(step.Path, default)
         {
             Data = source.Data,
-            Acl = source.Acl,
+            Acl = _acls.RequestedBy(step),
             Mode = source.Type switch
             {
                 ZnodeType.Container => CreateMode.Container,
@@ -106,52 +144,65 @@ public sealed class SubtreeImport
         return new ZnodeWrite(step.Path, decision.Writes, decision.Current, wanted)
         {
             Counters = _counters.Of(step.Path, decision),
-            MayInherit = step.Path.Length < _root.Length,
+            MayInherit = decision.IgnoresAcl,
             ForChildren = decision.NewChildren > 0 ? Permissions.Create : Permissions.None,
         };
     }
 
-    private async Task ReadDestinationAsync(bool overwrite, CancellationToken cancellationToken)
+    private async Task PlanPruneAsync(CancellationToken cancellationToken)
     {
-        var setsAcls = overwrite || _export.Znodes.Any(static znode => !znode.Acl.SequenceEqual(Acl.Open));
-        _destination = await Destination.ReadAsync(_client, setsAcls, cancellationToken).ConfigureAwait(false);
+        var prune = await SubtreePrune.PlanAsync(
+                _client, _root, [.. _export.Znodes.Select(PathOf)], _options.KeepsOldValues, cancellationToken)
+            .ConfigureAwait(false);
+        Prune = prune.Unreadable.Count + CountOf(ImportAction.Unreadable) > 0 ? prune with { Deleted = [] } : prune;
+    }
+
+    private async Task ReadDestinationAsync(CancellationToken cancellationToken)
+    {
         await _client.SyncAsync(cancellationToken).ConfigureAwait(false);
         await FindMissingAncestorsAsync(cancellationToken).ConfigureAwait(false);
-        if (!_destination.IsExtended)
+        if (_root != "/")
         {
-            // ZooKeeper does not announce its request limit.
-            _destination = _destination with { TransactionBytes = 0 };
-            return;
+            var parent = ZnodePath.Parent(Steps.First().Path);
+            var reply = await _client.Unordered.CallAsync(new GetAcl(parent), cancellationToken).ConfigureAwait(false);
+            _acls.Begin(parent, (reply as AclReply)?.Acl ?? []);
         }
+        foreach (var ancestor in _ancestors) _acls.Add(ancestor, isRoot: false);
+        if (!_destination.IsExtended) return;
         var paths = Steps.Select(static step => step.Path);
         await _counters.ReadAsync(_client, paths.First(), paths, cancellationToken).ConfigureAwait(false);
     }
 
     private string PathOf(ExportedZnode znode) => ZnodePath.Move(znode.Path, _export.Root, _root);
 
-    private void Check(ExportedZnode znode)
+    private static void Check(ZabClient client, ExportedZnode znode, string path, bool ignoresAcl)
     {
-        if (ZnodePath.IsReserved(PathOf(znode), _client)) throw ZnodePath.ReservedError(PathOf(znode));
+        if (ZnodePath.IsReserved(path, client)) throw ZnodePath.ReservedError(path);
+        if (ignoresAcl) return;
         if (znode.Type != ZnodeType.Ephemeral && znode.Acl.Select(ImportAcls.FaultOf).FirstOrDefault(static fault => fault is not null) is { } cause)
             throw ZabException.For(ZabError.InvalidAcl, znode.Path).Because(cause);
     }
 
-    private async Task CompareAllAsync(bool overwrite, IProgress<int>? progress, CancellationToken cancellationToken)
+    private async Task CompareAllAsync(IProgress<int>? progress, CancellationToken cancellationToken)
     {
-        var pending = new Queue<(ExportedZnode Znode, Task<ImportDecision> Decision)>();
+        var pending = new Queue<(ExportedZnode Znode, bool IgnoresAcl, Task<ImportDecision> Decision)>();
         var count = 0;
         foreach (var znode in _export.Znodes)
         {
             if (pending.Count == SubtreeExport.Window) await CompleteOldestAsync().ConfigureAwait(false);
-            pending.Enqueue((znode, CompareAsync(znode, overwrite, cancellationToken)));
+            var ignoresAcl = _acls.IgnoresAclOf(znode);
+            pending.Enqueue((znode, ignoresAcl, CompareAsync(znode, ignoresAcl, cancellationToken)));
         }
         while (pending.Count > 0) await CompleteOldestAsync().ConfigureAwait(false);
         Add(null);
 
         async Task CompleteOldestAsync()
         {
-            var (znode, decision) = pending.Dequeue();
-            Add(new ImportStep(PathOf(znode), znode, await decision.ConfigureAwait(false)));
+            var (znode, ignoresAcl, comparing) = pending.Dequeue();
+            var decision = await comparing.ConfigureAwait(false);
+            var step = new ImportStep(PathOf(znode), znode, decision with { IgnoresAcl = ignoresAcl });
+            _acls.Add(step, isRoot: count == 0);
+            Add(step);
             progress?.Report(count);
         }
 
@@ -162,7 +213,8 @@ public sealed class SubtreeImport
         }
     }
 
-    private async Task<ImportDecision> CompareAsync(ExportedZnode source, bool overwrite, CancellationToken cancellationToken)
+    private async Task<ImportDecision> CompareAsync(
+        ExportedZnode source, bool keepsAcl, CancellationToken cancellationToken)
     {
         if (source.Type == ZnodeType.Ephemeral) return new(ImportAction.Skip, "ephemeral");
         var path = PathOf(source);
@@ -170,9 +222,12 @@ public sealed class SubtreeImport
         if (data is ErrorReply { Error: ZabError.NoNode }) return ImportDecision.Create;
         var value = data is ErrorReply { Error: ZabError.NoAuth } ? null : ZabClient.Expect<DataReply>(data, path);
         var acl = await _client.Unordered.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
-        return acl is ErrorReply { Error: ZabError.NoAuth }
-            ? new(ImportAction.Unreadable)
-            : ImportDecision.ForExisting(source, value, ZabClient.Expect<AclReply>(acl, path), overwrite);
+        if (acl is ErrorReply { Error: ZabError.NoAuth }) return new(ImportAction.Unreadable);
+        var decision = ImportDecision.ForExisting(
+            source, value, ZabClient.Expect<AclReply>(acl, path), _options.Overwrite, keepsAcl);
+        return _options.KeepsOldValues && decision.Current is { } current
+            ? decision with { Current = current with { Data = value?.Data } }
+            : decision;
     }
 
     private async Task FindMissingAncestorsAsync(CancellationToken cancellationToken)
@@ -181,7 +236,7 @@ public sealed class SubtreeImport
         {
             if (await _client.Unordered.CallAsync(new Exists(path), cancellationToken)
                 .ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
-            var decision = ImportDecision.Create with { Reason = "missing parent" };
+            var decision = ImportDecision.Create with { Reason = "missing parent", IgnoresAcl = true };
             _ancestors.Push(new(path, new ExportedZnode(path, [], _client.DefaultAcl, ZnodeType.Persistent), decision));
         }
     }

@@ -68,6 +68,11 @@ internal static class CommandDetails
         "get" => """
             The data is printed byte for byte, with a line break only on a terminal. JSON has the data and the stat.
             """,
+        "ls" => """
+            With --values, each descendant has one line: its path, a tab and its whole value. Control characters are
+            escaped, and binary data shows as its size; JSON has the exact data. Subtrees that you may not read are
+            left out, with exit code 1.
+            """,
         "watch" => """
             It shows the latest state, so a short-lived znode, or a value that is soon replaced, can be skipped. Use
             'zab history' to list every change.
@@ -89,7 +94,10 @@ internal static class CommandDetails
             Unless it follows --, a value is refused with exit code 2 if it is nearly an option of set or create, or
             looks like one for reading input, such as --stdin or --file. Other options are stored, with a warning.
 
-            JSON has the new stat.
+            With -p, new znodes get the ACL that 'zab create -p' gives. With --version-is, the znode must exist. After
+            the path and without another value, -p is the value.
+
+            If empty standard input replaces data, a warning has the undo command. JSON has the new stat.
             """,
         "delete" => """
             With -R, up to 120,000 znodes with 32 MiB of paths are deleted in one transaction, which 'zab undo ZXID'
@@ -229,10 +237,20 @@ internal static class CommandDetails
 
             Permissions, quotas and the request limit are checked before the first write, but not in a dry run. TTL
             znodes need akka.zab.extended-types, and their time starts again. The default ACL applies only to missing
-            parents.
+            parents, and with --data-only.
+
+            At another path, and with akka.zab.acl.inherit, an open znode of the file inherits as in any create, or
+            keeps its ACL if it exists. It stays open if the file has it below a protected znode.
+
+            To deploy a file, use --data-only --overwrite --prune; the file then needs no ACLs. Without a terminal, you
+            need --yes. Ephemeral znodes, their ancestors, /zookeeper and the zab-keep of a remaining znode stay. After
+            a conflict or an unreadable znode, nothing is deleted. Pruning keeps all paths in memory.
+
+            To compare two subtrees:
+            zab export /a | zab import - --to /b --data-only --prune --dry-run --values
 
             The file may be UTF-8, UTF-16 or UTF-32, with comments and trailing commas, but without unknown fields. A
-            large one is kept in TMPDIR, with 32 bytes of memory for each new or unchanged znode. Entries that are not
+            large one is kept in TMPDIR, with 40 bytes of memory for each new or unchanged znode. Entries that are not
             in the order of an export are sorted in memory.
 
             JSON: the counts, and the action for each znode that is not unchanged.

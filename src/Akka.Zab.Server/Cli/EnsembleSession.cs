@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Connections;
 using Akka.Zab.Server.Cli.History;
 
@@ -22,6 +23,19 @@ internal sealed class EnsembleSession
     public bool UsesDefaultAcl { get; init; }
 
     public IEnumerable<Option> Options => _connection.For(logsIn: true, UsesDefaultAcl);
+
+    /// <summary>Returns the <c>acl.inherit</c> of the first server that tells it; null if none does.</summary>
+    public async Task<bool?> InheritsAclsAsync(ParseResult parsed, CancellationToken stop)
+    {
+        var tls = _connection.Tls(parsed);
+        var reports = ConnectString.Parse(_connection.Servers(parsed)).Servers
+            .Select(server => ServerReport.AskAsync(server, tls, WordClient.DefaultTimeout(tls), stop));
+        await foreach (var report in Task.WhenEach(reports))
+        {
+            if ((await report).InheritsAcls is { } inherits) return inherits;
+        }
+        return null;
+    }
 
     /// <summary>Runs an action in a new session, and turns its errors into a <see cref="RefusedException"/>.</summary>
     /// <param name="parsed">The command line.</param>

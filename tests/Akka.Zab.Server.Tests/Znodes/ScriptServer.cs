@@ -4,7 +4,7 @@ using Akka.Zab.Server.Tests.Admin;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>One server in this process and a client of it, which the tests of a class share.</summary>
-public sealed class ScriptServer : IAsyncLifetime
+public class ScriptServer : IAsyncLifetime
 {
     AdminServer _server = null!;
 
@@ -14,10 +14,13 @@ public sealed class ScriptServer : IAsyncLifetime
 
     public ZabClient Client { get; private set; } = null!;
 
+    protected virtual string Settings => "";
+
     public async Task InitializeAsync()
     {
         _server = await AdminServer.StartAsync(
-            $"akka.zab {{ data-dir = \"{Folder.Escaped()}\", extended-types = on, session-timeout.min = 4s }}");
+            $"akka.zab {{ data-dir = \"{Folder.Escaped()}\", extended-types = on, session-timeout.min = 4s }}\n"
+            + Settings);
         Client = await ZabClient.ConnectAsync(Address, new() { SessionTimeout = TimeSpan.FromHours(1) });
     }
 

@@ -6,7 +6,7 @@ using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Tests.Undo;
 
-/// <summary>Undo and import restore an open ACL, although <c>acl.inherit</c> replaces it in other creates.</summary>
+/// <summary>Undo and an import to the same path restore an open ACL, despite <c>acl.inherit</c>.</summary>
 public sealed class InheritedAclRestoreTests
 {
     private static readonly Acl[] WithoutAdmin = [new(Permissions.All & ~Permissions.Admin, "world", "anyone")];
@@ -27,11 +27,17 @@ public sealed class InheritedAclRestoreTests
             await zab.DeleteAsync($"{root}/open", recursive: true);
 
             await zab.ApplyUndoAsync(await zab.PlanUndoAsync($"{root}/open", then));
+            await AssertAsync(Acl.Open, "open", "open/child");
+            await zab.DeleteAsync($"{root}/open", recursive: true);
+            await (await SubtreeImport.PlanAsync(zab, export)).ApplyAsync();
+            await AssertAsync(Acl.Open, "open", "open/child");
             await (await SubtreeImport.PlanAsync(zab, export, $"{root}/missing/copy")).ApplyAsync();
+            await AssertAsync(WithoutAdmin, "missing", "missing/copy", "missing/copy/child");
 
-            foreach (var path in (string[])["open", "open/child", "missing/copy", "missing/copy/child"])
-                Assert.Equal(Acl.Open, (await zab.GetAclAsync($"{root}/{path}")).Acl);
-            Assert.Equal(WithoutAdmin, (await zab.GetAclAsync($"{root}/missing")).Acl);
+            async Task AssertAsync(IReadOnlyList<Acl> acl, params string[] paths)
+            {
+                foreach (var path in paths) Assert.Equal(acl, (await zab.GetAclAsync($"{root}/{path}")).Acl);
+            }
         }
     }
 

@@ -118,7 +118,22 @@ internal sealed class UndoCommand
             output.WriteLine($"{deletion} To bring back all of them instead: {deletion.UndoCommand}");
     }
 
-    static void Confirm()
+    /// <summary>Returns the present as a point to which an undo can return; null without a history.</summary>
+    public static async Task<long?> NewestZxidAsync(ZabClient client, CancellationToken stop)
+    {
+        await client.SyncAsync(stop);
+        try
+        {
+            return (await client.GetHistoryRangeAsync(stop)).Newest.Zxid;
+        }
+        catch (HistoryUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="RefusedException">The user has not confirmed.</exception>
+    public static void Confirm()
     {
         if (Console.IsInputRedirected) throw new RefusedException("Nothing was changed, because there is no terminal to ask on. Add --yes to confirm.");
         Console.Error.Write("Continue? Type yes: ");

@@ -1,56 +1,126 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Output;
-using Akka.Zab.Server.Cli.Znodes;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
 
 /// <summary><c>zab import</c>.</summary>
-internal static class ImportCommand
+internal sealed class ImportCommand
 {
+    readonly EnsembleSession _session = new() { UsesDefaultAcl = true };
+    readonly Option<bool> _dryRun = Flag("--dry-run", "Show what would change, and change nothing.");
+    readonly Option<bool> _values = Flag("--values", "Show the old and new values, too.");
+    readonly Option<bool> _overwrite = Flag("--overwrite", "Overwrite znodes whose data or ACL differs.");
+    readonly Option<bool> _prune = Flag("--prune", "Also delete the znodes that the file lacks, after a preview.");
+    readonly Option<bool> _yes = Flag("--yes", "With --prune: do not ask for confirmation.");
+    readonly Option<bool> _json = JsonOutput.Option();
+
+    readonly Option<bool> _dataOnly = Flag(
+        "--data-only",
+        "Ignore the file's ACLs. Existing znodes keep theirs, and new ones get what \"zab create\" gives.");
+
+    readonly Argument<string> _file = new("file")
+    {
+        Description = "A file from \"zab export\", or - for standard input.",
+    };
+
+    readonly Option<string?> _to = new("--to")
+    {
+        Description = "The new path of the subtree's root. Default: its original path.",
+        HelpName = "path",
+    };
+
     public static Command Create()
     {
-        var session = new EnsembleSession { UsesDefaultAcl = true };
-        var file = new Argument<string>("file") { Description = "A file from \"zab export\", or - for standard input." };
-        var to = new Option<string?>("--to") { Description = "The new path of the subtree's root. Default: its original path.", HelpName = "path" };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would change, and change nothing." };
-        var overwrite = new Option<bool>("--overwrite") { Description = "Overwrite znodes whose data or ACL differs." };
-        var json = JsonOutput.Option();
+        var import = new ImportCommand();
         var command = new Command(
             "import",
-            "Writes an exported subtree into the ensemble. It never deletes, skips ephemeral znodes, "
-            + "and can be run again after an interruption. Example: zab import config.json --to /staging/config --dry-run")
+            "Writes an exported subtree into the ensemble. It deletes only with --prune, skips ephemeral znodes, and "
+            + "can be run again after an interruption. Example: zab import config.json --to /staging/config --dry-run")
         {
-            file, to, dryRun, overwrite, json,
+            import._file, import._to, import._dryRun, import._values, import._overwrite, import._dataOnly,
+            import._prune, import._yes, import._json,
         };
-        foreach (var option in session.Options) command.Options.Add(option);
-
+        foreach (var option in import._session.Options) command.Options.Add(option);
         command.SetAction(async (parsed, stop) =>
         {
-            using var export = await LoadAsync(parsed.GetRequiredValue(file), stop);
-            return await session.RunAsync(parsed, async client =>
-            {
-                SubtreeImport import;
-                using (var line = new ProgressLine())
-                {
-                    import = await SubtreeImport.PlanAsync(
-                        client, export, parsed.GetValue(to), parsed.GetValue(overwrite), new CountProgress(line, "Znodes compared"), stop);
-                }
-                foreach (var warning in import.Warnings)
-                    Console.Error.WriteLine($"zab: warning: {TerminalText.Escape(warning)}");
-                var applies = !parsed.GetValue(dryRun) && import.CountOf(ImportAction.Conflict) == 0;
-                if (applies) await ApplyAsync(import, stop);
-                if (parsed.GetValue(json)) PrintJson(import, applies);
-                else PrintText(import, applies);
-                Conclude(import, parsed.GetValue(overwrite));
-            }, stop, Timeout.InfiniteTimeSpan);
+            var needsAcls = !parsed.GetValue(import._dataOnly);
+            using var export = await LoadAsync(parsed.GetRequiredValue(import._file), needsAcls, stop);
+            return await import._session.RunAsync(
+                parsed, client => import.RunAsync(client, export, parsed, stop), stop, Timeout.InfiniteTimeSpan);
         });
         return command;
     }
 
-    static async Task<SubtreeExport> LoadAsync(string file, CancellationToken stop)
+    static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    async Task RunAsync(ZabClient client, SubtreeExport export, ParseResult parsed, CancellationToken stop)
+    {
+        var options = new ImportOptions(parsed.GetValue(_to), parsed.GetValue(_overwrite))
+        {
+            DataOnly = parsed.GetValue(_dataOnly),
+            Prune = parsed.GetValue(_prune),
+            KeepsOldValues = parsed.GetValue(_values),
+        };
+        if (options.To is not null || options.DataOnly)
+            options = options with { ServersInherit = await _session.InheritsAclsAsync(parsed, stop) };
+        var import = await PlanAsync(client, export, options, stop);
+        var (print, json) = (new ImportPrint(import, options), parsed.GetValue(_json));
+        var applies = !parsed.GetValue(_dryRun) && import.CountOf(ImportAction.Conflict) == 0;
+        var previews = options.Prune && import.HasChanges;
+        var root = options.To ?? export.Root;
+        var undo = previews ? await PreviewAsync(client, print, root, applies, parsed, stop) : null;
+        if (applies) await ApplyAsync(import, stop);
+        if (!json && !previews) print.WriteRows(Console.Out, withCreates: !applies);
+        if (json) print.WriteJson(applies, undo);
+        else Console.WriteLine($"{(applies ? "Done" : "Nothing was changed. Planned")}: {print.Totals}.");
+        Conclude(import, options);
+    }
+
+    /// <summary>Shows the plan of a prune, and asks. Returns the command that reverses it; null for none.</summary>
+    async Task<string?> PreviewAsync(
+        ZabClient client, ImportPrint print, string root, bool applies, ParseResult parsed, CancellationToken stop)
+    {
+        var (json, asks) = (parsed.GetValue(_json), applies && !parsed.GetValue(_yes));
+        var output = json ? Console.Error : Console.Out;
+        if (!json || asks) print.WriteRows(output, withCreates: true);
+        if (await UndoCommand.NewestZxidAsync(client, stop) is null)
+            output.WriteLine("This server keeps no history, so there is no way back. Export the subtree first.");
+        try
+        {
+            if (asks) output.WriteLine($"Planned: {print.Totals}.");
+            if (asks) UndoCommand.Confirm();
+        }
+        catch (RefusedException) when (json)
+        {
+            print.WriteJson(isApplied: false, undo: null);
+            throw;
+        }
+        // The way back must not reverse what others wrote during the question, and must be known after a failure.
+        if (!applies || await UndoCommand.NewestZxidAsync(client, stop) is not { } zxid) return null;
+        var undo = $"zab undo {TerminalText.ShellWord(root)} --to {HistoryPrint.Zxid(zxid)} --delete-new";
+        output.WriteLine($"To go back: {undo}");
+        return undo;
+    }
+
+    static async Task<SubtreeImport> PlanAsync(
+        ZabClient client, SubtreeExport export, ImportOptions options, CancellationToken stop)
+    {
+        SubtreeImport import;
+        using (var line = new ProgressLine())
+        {
+            var progress = new CountProgress(line, "Znodes compared");
+            import = await SubtreeImport.PlanWithAsync(client, export, options, progress, stop);
+        }
+        foreach (var warning in import.AclWarnings.Concat(import.Warnings))
+            Console.Error.WriteLine($"zab: warning: {TerminalText.Escape(warning)}");
+        return import;
+    }
+
+    static async Task<SubtreeExport> LoadAsync(string file, bool needsAcls, CancellationToken stop)
     {
         if (file.Length == 0 || Directory.Exists(file)) throw new RefusedException($"\"{file}\" is not a file.");
         try
@@ -58,7 +128,8 @@ internal static class ImportCommand
             await using var stream = file == "-" ? StandardStreams.OpenInput() : File.OpenRead(file);
             using var line = new ProgressLine();
             using var ticks = line.Keep("Reading the file");
-            var export = await SubtreeExport.LoadAsync(stream, stop);
+            var export = await ExportReader.ReadAsync(stream, needsAcls, stop);
+            if (!needsAcls) return export;
             // The client library cannot check the syntax of addresses and principal names, but the server's rules can.
             if (export.Znodes.FirstOrDefault(znode => !AclRules.TryResolve(znode.Acl, Identities.None, out _)) is not { } invalid) return export;
             export.Dispose();
@@ -82,55 +153,29 @@ internal static class ImportCommand
             var hint = e.Error switch
             {
                 ZabError.NoAuth => " Log in with --auth or --sasl.",
-                ZabError.BadVersion or ZabError.NodeExists => " Another client wrote it during the import.",
+                ZabError.BadVersion or ZabError.NodeExists or ZabError.NotEmpty =>
+                    " Another client wrote it during the import.",
                 _ => "",
             };
             throw new RefusedException($"{e.Message}{hint} The import is incomplete; run it again to continue.");
         }
     }
 
-    static void PrintText(SubtreeImport import, bool applied)
-    {
-        foreach (var step in Notable(import).Where(step => !applied || step.Action != ImportAction.Create))
-            Console.WriteLine($"{Name(step.Action),-10} {step.Path}{(step.Reason is null ? "" : $" ({step.Reason})")}");
-        var counts = Enum.GetValues<ImportAction>().Where(action => import.CountOf(action) > 0).Select(action => $"{Name(action)} {import.CountOf(action)}");
-        Console.WriteLine($"{(applied ? "Done" : "Nothing was changed. Planned")}: {string.Join(", ", counts)}.");
-    }
-
-    static void PrintJson(SubtreeImport import, bool applied) => ZnodePrint.Print(json =>
-    {
-        json.WriteStartObject();
-        json.WriteBoolean("applied", applied);
-        json.WriteStartObject("counts");
-        foreach (var action in Enum.GetValues<ImportAction>()) json.WriteNumber(Name(action), import.CountOf(action));
-        json.WriteEndObject();
-        json.WriteStartArray("znodes");
-        foreach (var step in Notable(import))
-        {
-            json.WriteStartObject();
-            json.WriteString("path", step.Path);
-            json.WriteString("action", Name(step.Action));
-            json.WriteString("reason", step.Reason);
-            json.WriteEndObject();
-            if (json.BytesPending > ushort.MaxValue) json.Flush();
-        }
-        json.WriteEndArray();
-        json.WriteEndObject();
-    });
-
     /// <summary>Fails unless the ensemble is known to match the file after the import.</summary>
-    static void Conclude(SubtreeImport import, bool overwrite)
+    static void Conclude(SubtreeImport import, ImportOptions options)
     {
         if (import.CountOf(ImportAction.Conflict) is > 0 and var conflicts)
         {
-            var hint = overwrite ? "Ephemeral znodes are never overwritten." : "Pass --overwrite to replace data and ACLs, or choose another path with --to.";
+            var hint = options.Overwrite
+                ? "Ephemeral znodes are never overwritten."
+                : "Pass --overwrite to replace data and ACLs, or choose another path with --to.";
             throw new RefusedException($"Nothing was imported, because of {conflicts} conflicting {(conflicts == 1 ? "znode" : "znodes")}. {hint}");
         }
-        if (import.CountOf(ImportAction.Unreadable) > 0)
-            throw new RefusedException("The unreadable znodes exist, but were neither compared nor changed. Log in with --auth or --sasl to check them.");
+        if (import.CountOf(ImportAction.Unreadable) + import.Prune.Unreadable.Count > 0)
+        {
+            throw new RefusedException(
+                "The unreadable znodes exist, but were neither compared nor changed. "
+                + $"{(options.Prune ? "So nothing was deleted. " : "")}Log in with --auth or --sasl to check them.");
+        }
     }
-
-    static IEnumerable<ImportStep> Notable(SubtreeImport import) => import.Steps.Where(step => step.Action != ImportAction.Unchanged);
-
-    static string Name(ImportAction action) => action.ToString().ToLowerInvariant();
 }

@@ -1,0 +1,49 @@
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Client.Restoring;
+
+namespace Akka.Zab.Client.Subtrees;
+
+/// <summary>The znodes in an import's destination that its export lacks.</summary>
+/// <param name="Deleted">Those to delete, in depth-first order.</param>
+/// <param name="Unreadable">Those that the client may not read.</param>
+internal sealed record SubtreePrune(IReadOnlyList<PastZnode> Deleted, IReadOnlyList<string> Unreadable)
+{
+    public static SubtreePrune None { get; } = new([], []);
+
+    public static async Task<SubtreePrune> PlanAsync(
+        ZabClient client, string root, HashSet<string> remaining, bool keepsValues, CancellationToken cancellationToken)
+    {
+        var (extra, unreadable) = (new List<PastZnode>(), new List<string>());
+        // Only a read of the data needs READ on every server.
+        var znodes = SubtreeWalker.WalkAsync(client, root, WalkDetail.Data, skipsReserved: true, cancellationToken);
+        await foreach (var znode in znodes.Where(znode => !remaining.Contains(znode.Path)).ConfigureAwait(false))
+        {
+            if (znode.IsDenied) unreadable.Add(znode.Path);
+            else extra.Add(new(znode.Path, default) { Stat = znode.Stat, Data = keepsValues ? znode.Data : null });
+        }
+        foreach (var ephemeral in extra.Where(static znode => znode.Stat.EphemeralOwner != 0))
+            remaining.UnionWith(ZnodePath.Ancestors(ephemeral.Path).Append(ephemeral.Path));
+        extra.RemoveAll(znode => remaining.Contains(znode.Path) || IsKeeper(znode.Path));
+        extra.Sort(static (left, right) => ZnodePath.Compare(left.Path, right.Path));
+        return new SubtreePrune(extra, unreadable);
+
+        bool IsKeeper(string path) => path.EndsWith($"/{LastingZnode.Keeper}", StringComparison.Ordinal)
+            && remaining.Contains(ZnodePath.Parent(path));
+    }
+
+    /// <summary>Merges the deletions into writes that are in depth-first order.</summary>
+    public IEnumerable<ZnodeWrite> With(IEnumerable<ZnodeWrite> writes)
+    {
+        var parents = Deleted.Select(static znode => ZnodePath.Parent(znode.Path)).ToHashSet();
+        var next = 0;
+        foreach (var write in writes.Append(null))
+        {
+            while (next < Deleted.Count && (write is null || ZnodePath.Compare(Deleted[next].Path, write.Path) < 0))
+                yield return new ZnodeWrite(Deleted[next].Path, UndoActions.Delete, Deleted[next++], null);
+            if (write is null) break;
+            yield return parents.Contains(write.Path)
+                ? write with { ForChildren = write.ForChildren | Permissions.Delete }
+                : write;
+        }
+    }
+}
