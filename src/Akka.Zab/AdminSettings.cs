@@ -7,7 +7,7 @@ namespace Akka.Zab;
 
 /// <summary>The program's HTTP port. An embedded member has none.</summary>
 /// <param name="Host">The address or name to listen on.</param>
-/// <param name="Port">The port; 0 picks a free one.</param>
+/// <param name="Port">The port; 0 picks a free one, and -1 is off.</param>
 /// <param name="Names">Additional host names under which the server is reached.</param>
 /// <param name="Users">The digest ids that may log in, in addition to the superuser.</param>
 /// <param name="MaxRequestBytes">The maximum request size.</param>
@@ -25,13 +25,13 @@ internal sealed record AdminSettings(
     /// <summary>True if the port requires HTTPS and a login even on a loopback address.</summary>
     public bool IsAlwaysSecure { get; init; }
 
-    /// <summary>Reads <c>akka.zab.admin</c>; null if the port is off.</summary>
-    public static AdminSettings? Read(SettingsReader reader, int maxClientRequestBytes)
+    /// <summary>Reads <c>akka.zab.admin</c>.</summary>
+    public static AdminSettings Read(SettingsReader reader, int maxClientRequestBytes)
     {
         string[] names = [.. reader.Texts("admin.names")];
         if (!names.All(SettingsReader.IsHost)) throw reader.Wrong("admin.names", "a list of host names, without ports");
         var users = ReadUsers(reader);
-        var settings = new AdminSettings(
+        return new AdminSettings(
             reader.Host("admin.host"),
             reader.Is("admin.port", "off") ? -1 : reader.Int("admin.port", 0, 65535),
             names,
@@ -48,7 +48,6 @@ internal sealed record AdminSettings(
             },
             SnapshotInterval = TimeSpan.FromMilliseconds(reader.Milliseconds("admin.snapshot-interval", 0, 24 * 60 * 60 * 1000)),
         };
-        return settings.Port < 0 ? null : settings;
     }
 
     private static string[] ReadUsers(SettingsReader reader)

@@ -113,7 +113,10 @@ internal sealed record ZabSettings
     public required TlsPortSettings? TlsPort { get; init; }
 
     /// <summary>The program's HTTP port; null if there is none.</summary>
-    public required AdminSettings? Admin { get; init; }
+    public AdminSettings? Admin => AdminRules.Port < 0 ? null : AdminRules;
+
+    /// <summary>The HTTP port's settings even if it is off, because its roles also guard the Akka members.</summary>
+    public required AdminSettings AdminRules { get; init; }
 
     /// <summary>0 is no limit.</summary>
     public required int MaxConnectionsPerAddress { get; init; }
@@ -230,7 +233,7 @@ internal sealed record ZabSettings
             MaxConnectionsPerAddress = reader.Int("client-port.max-connections-per-address", 0, 1_000_000),
             ClientPortEnabled = reader.Flag("client-port.enabled"),
             TlsPort = TlsPortSettings.Read(reader),
-            Admin = AdminSettings.Read(reader, maxRequestBytes),
+            AdminRules = AdminSettings.Read(reader, maxRequestBytes),
             MetricsCollector = ReadCollector(reader),
             Log = log,
             MaxConnections = reader.Int("client-port.max-connections", 0, 10_000_000),

@@ -32,6 +32,7 @@ internal static class OperationNames
         Reconfigure => "reconfig",
         TransferLeadership => "transferLeadership",
         ReadBackup => "readBackup",
+        GetAkkaMembers => "getAkkaMembers",
         ReadHistory => "readHistory",
         CloseSession => "closeSession",
         _ => "other",

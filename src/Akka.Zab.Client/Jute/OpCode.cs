@@ -45,6 +45,7 @@ internal enum OpCode
     DeleteTree = 1007,
     PinnedRead = 1015,
     GetResults = 1016,
+    GetAkkaMembers = 1017,
 
     // These are allowed only within a multi.
     CheckAbsent = 1008,

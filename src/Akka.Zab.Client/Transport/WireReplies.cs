@@ -72,7 +72,7 @@ internal static class WireReplies
                 return new CountReply(body.ReadInt());
             case ReadBackup:
                 return new BackupReply(body.ReadLong(), body.ReadBuffer() ?? []);
-            case ReadHistory or GetResults:
+            case ReadHistory or GetResults or GetAkkaMembers:
                 return new PieceReply(body.ReadBuffer() ?? [], body.ReadBool());
             case SaslLogin:
                 return new SaslReply(body.ReadBuffer());

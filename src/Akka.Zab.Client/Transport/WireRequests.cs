@@ -72,6 +72,7 @@ internal static class WireRequests
         ResumeWatch => OpCode.ResumeWatch,
         ReadBackup => OpCode.ReadBackup,
         GetResults => OpCode.GetResults,
+        GetAkkaMembers => OpCode.GetAkkaMembers,
         ReadHistory => OpCode.ReadHistory,
         IExtendedWrite write => ExtendedWriteCodec.CodeOf(write),
         _ => OpCode.Error,

@@ -37,17 +37,21 @@ internal sealed class EnsembleSession
         return null;
     }
 
+    /// <summary>Returns the connection string.</summary>
+    public string Servers(ParseResult parsed) => _connection.Servers(parsed);
+
     /// <summary>Runs an action in a new session, and turns its errors into a <see cref="RefusedException"/>.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="ask">The action.</param>
     /// <param name="stop">Cancels the action.</param>
     /// <param name="timeout">The action's timeout, after connecting; by default 15 seconds.</param>
     /// <param name="options">The client's timeouts, if they are not the defaults.</param>
+    /// <param name="only">One server to use, in place of those of the command line.</param>
     public async Task<int> RunAsync(
         ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? timeout = null,
-        ZabClientOptions? options = null)
+        ZabClientOptions? options = null, string? only = null)
     {
-        var servers = _connection.Servers(parsed);
+        var servers = only ?? Servers(parsed);
         var tls = _connection.Tls(parsed);
         options = (options ?? new() { ConnectTimeout = DefaultTimeout }) with
         {

@@ -12,13 +12,13 @@ internal static class MembersCommand
 {
     const string Config = "/zookeeper/config";
 
-    public static Command Create() => new(
+    public static Command Create() => AkkaMembersOption.AddTo(new(
         "members",
         "Shows or changes the members of a running ensemble. A change needs akka.zab.reconfig = on, and write "
         + $"permission on {Config}, which the superuser has.\n{LoginAdvice.Superuser}")
     {
         List(), Add(), Remove(), Set(), Unpublish(),
-    };
+    });
 
     static Command List()
     {

@@ -40,7 +40,7 @@ internal static class ZabCommand
         new(
             "Administer an ensemble",
             (StatusCommand.Create(), "Say what is wrong, and show each server"),
-            (MembersCommand.Create(), "List, add or remove members"),
+            (MembersCommand.Create(), "List, add or remove members; --akka lists the Akka cluster"),
             (LeadCommand.Create(), "Transfer leadership to another server")),
         new(
             "Read znodes",

@@ -109,6 +109,7 @@ internal static class RequestDecoder
         OpCode.ReadBackup => new ReadBackup(body.ReadLong(), body.ReadInt()),
         OpCode.ReadHistory => new ReadHistory(body.ReadLong(), body.ReadInt(), body.ReadBuffer() ?? []),
         OpCode.GetResults => new GetResults(body.ReadInt(), body.ReadInt(), body.ReadLong()),
+        OpCode.GetAkkaMembers => new GetAkkaMembers(),
         OpCode.DeleteTree => ExtendedWriteCodec.Read(type, ref body)!,
         OpCode.Sasl => new SaslLogin(body.ReadBuffer() ?? []),
         // Also what only servers say to each other, and a check outside a multi.

@@ -100,12 +100,14 @@ internal sealed class ZabSupervisor : UntypedActor
         var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
         var time = TimeProvider.System;
         _metrics.Stages.Keep(time);
+        var cluster = AkkaClusterReader.Of(Context.System);
         var sessionSettings = _settings.Sessions with
         {
             Metrics = _metrics,
             Audit = audit,
             Clients = known,
             Queries = queries,
+            ListAkkaMembers = who => cluster.Answer(_settings, who),
             CreateSlowWrites = () => new SlowWrites(_settings.Log.SlowRequest, _metrics.Stages, _slowLog, time),
         };
         var sessions = Start(SessionRegistry.Props(sessionSettings, replica), "sessions");

@@ -85,6 +85,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Answers history queries; null in the simulation.</summary>
     public HistoryQueries? Queries { get; init; }
 
+    /// <summary>Answers a caller's <see cref="GetAkkaMembers"/>; null in the simulation.</summary>
+    public Func<Tree.Identities, Reply>? ListAkkaMembers { get; init; }
+
     /// <summary>Who may log in with SASL; null if nobody may.</summary>
     public SaslSettings? Sasl { get; init; }
 

@@ -40,6 +40,9 @@ public sealed class NodeFaultTests
 
         node.SystemActor("cluster", "heartbeatReceiver").Suspend();
         await server.WarnsAsync("stay members until");
+        Assert.Contains(
+            AkkaClusterReader.Of(server.System).Read(),
+            member => member.Address == $"{node.Node.SelfAddress}" && !member.IsReachable);
         await node.HasNodesAsync(2);
         node.SystemActor("cluster", "heartbeatReceiver").Resume();
 

@@ -37,6 +37,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         _applications = Context.ActorOf(
             Props.Create(() => new ApplicationsActor(plan, server, knownNodes)), "applications");
         server.HealthProbe.Tell(new HealthProbeActor.Hearing(node => !node.IsApplication() || _heartbeats.Hears(node)));
+        AkkaClusterReader.Of(Context.System).UseHeartbeats(_heartbeats.Misses);
         Receive<Tick>(_ => _server.Peer.Tell(new GetPeerStatus()));
         Receive<PeerStatus>(OnStatus);
         Receive<Finding>(OnFinding);

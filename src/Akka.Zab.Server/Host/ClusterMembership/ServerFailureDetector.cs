@@ -65,6 +65,9 @@ internal sealed class Heartbeats
         && (_detectors.GetValueOrDefault($"{member.Address}")?.Hears
             ?? _cluster.FailureDetector.IsAvailable(member.Address));
 
+    /// <summary>True if this server monitors a member, and misses its heartbeats.</summary>
+    public bool Misses(Member member) => IsMonitored(member) && !Hears(member);
+
     /// <summary>True if a silent member is not accused. A downed one is, because Akka removes it only then.</summary>
     public bool Spares(string address) => _cluster.State.Members.Any(member => $"{member.Address}" == address
         && member.IsActive() && (member.IsApplication() || (member.IsServer() && HearsApplication)));

@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Zab.Client;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Reads an actor system's view of its Akka cluster, without sending a message. Thread-safe.</summary>
+internal sealed class AkkaClusterReader(ActorSystem system)
+{
+    private static readonly ConditionalWeakTable<ActorSystem, AkkaClusterReader> BySystem = [];
+
+    private volatile Func<Member, bool> _isSilent = static _ => false;
+
+    public static AkkaClusterReader Of(ActorSystem system) => BySystem.GetValue(system, static key => new(key));
+
+    /// <summary>
+    /// Adds this server's own observations. Servers never accuse an application node, so the gossip calls the last
+    /// one reachable after its crash.
+    /// </summary>
+    public void UseHeartbeats(Func<Member, bool> isSilent) => _isSilent = isSilent;
+
+    /// <summary>Returns the members by address; none if this server is in no cluster.</summary>
+    public AkkaMember[] Read()
+    {
+        if (((ExtendedActorSystem)system).Provider is not IClusterActorRefProvider) return [];
+        if (Cluster.Cluster.Get(system) is not { IsTerminated: false, State: var state }) return [];
+        return
+        [
+            .. state.Members.Select(member => new AkkaMember(
+                $"{member.Address}",
+                [.. member.Roles.Order(StringComparer.Ordinal)],
+                $"{member.Status}",
+                !state.Unreachable.Contains(member) && !_isSilent(member))),
+        ];
+    }
+
+    /// <summary>Answers a client's <see cref="GetAkkaMembers"/>.</summary>
+    public Reply Answer(ZabSettings settings, Identities who) => SessionListing.IsAllowed(settings, who)
+        ? new PieceReply(Encoding.UTF8.GetBytes(AkkaMember.ToJson(Read()).ToJsonString()), More: false)
+        : new ErrorReply(ZabError.NoAuth);
+}
