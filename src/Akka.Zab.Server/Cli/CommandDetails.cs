@@ -61,6 +61,17 @@ internal static class CommandDetails
             JSON with --can-write: canWrite (null if unknown), reason, findings (kind, servers, text), servers. With
             --can-stop: canStop, reason, servers.
             """,
+        "members" => """
+            With --akka, it shows one server's view. It opens a session, so it needs a leader. A member is
+            unreachable if the cluster or that server misses its heartbeats. Without a cluster, the list is empty and
+            the exit code 0. A chroot has no effect.
+
+            It needs the permission that lists sessions: the role read in akka.zab.admin.roles, or dump in
+            akka.zab.four-letter-words. The superuser has that role. By default, so do clients with a certificate, and
+            those on a loopback address, as with 'zab dev'.
+
+            JSON: an array of members with address, roles, status and reachable.
+            """,
         "members add" => """
             The suffix ;HOST:PORT publishes a client address, with which Curator replaces its connection string.
             """,
