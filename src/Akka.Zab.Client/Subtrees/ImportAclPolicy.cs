@@ -57,7 +57,8 @@ internal sealed class ImportAclPolicy(
             _rootWarning = $"The ACL of {step.Path} will differ from that of its protected parent {parent.Path}"
                 + (Protects(acl) ? "." : ": it is open to all clients.")
                 + (options.DataOnly ? " With --data-only, only" : " With --data-only, the file's ACLs are ignored, and")
-                + $" new znodes get the default or inherited ACL.{(step.Decision.IgnoresAcl ? Doubt : "")}";
+                + " new znodes get the default or inherited ACL. To change existing ones, use zab acl set -R."
+                + (step.Decision.IgnoresAcl ? Doubt : "");
         }
         if (options.DataOnly && step.Source.Acl.Count > 0 && !OfEveryone(step.Source.Acl).HasFlag(OfEveryone(acl)))
             (_firstOpened, _opened) = (_firstOpened ?? step.Path, _opened + 1);

@@ -109,15 +109,22 @@ public sealed class SubtreeImport
             throw new InvalidOperationException($"Nothing was imported, because of a conflict at {conflict.Path}: {conflict.Reason}.");
 
         var writes = Steps.Where(static step => step.Decision.Writes != UndoActions.None).Select(WriteOf);
-        if (_destination.IsExtended) writes = Prune.With(writes);
-        var transactions = RestoreTransactions.Of(writes, _destination);
-        if (TransactionPacker.RequireSizes(transactions, _destination) > 1 && _destination.IsExtended)
-            transactions = RestoreChecks.Of(writes, _destination).Concat(transactions);
+        var all = RestoreTransactions.Of(Prune.With(writes), _destination);
         var done = 0;
-        await WritePipeline.SendAsync(_client, transactions, Report, cancellationToken).ConfigureAwait(false);
-        // Without checks in advance, only the writes show a conflict, so the deletions follow them.
-        var deletions = _destination.IsExtended ? [] : RestoreTransactions.Of(Prune.With([]), _destination);
-        await WritePipeline.SendAsync(_client, deletions, Report, cancellationToken).ConfigureAwait(false);
+        if (TransactionPacker.RequireSizes(all, _destination) <= 1 && _destination.IsExtended)
+        {
+            await SendAsync(all).ConfigureAwait(false);
+            return;
+        }
+        await (_destination.IsExtended
+            ? SendAsync(RestoreChecks.Of(Prune.With(writes), _destination))
+            : Prune.VerifyAsync(_client, cancellationToken)).ConfigureAwait(false);
+        await SendAsync(RestoreTransactions.Of(writes, _destination)).ConfigureAwait(false);
+        // Deletions come last, so that a renamed znode is never missing under both names.
+        await SendAsync(RestoreTransactions.Of(Prune.With([]), _destination)).ConfigureAwait(false);
+
+        Task SendAsync(IEnumerable<WriteRequest> transactions) =>
+            WritePipeline.SendAsync(_client, transactions, Report, cancellationToken);
 
         void Report(WriteRequest transaction)
         {

@@ -31,6 +31,21 @@ internal sealed record SubtreePrune(IReadOnlyList<PastZnode> Deleted, IReadOnlyL
             && remaining.Contains(ZnodePath.Parent(path));
     }
 
+    /// <summary>Rereads the znodes for servers that check only versions, which a recreated znode repeats.</summary>
+    /// <exception cref="BadVersionException">A znode has changed since the plan.</exception>
+    public async Task VerifyAsync(ZabClient client, CancellationToken cancellationToken)
+    {
+        if (Deleted.Count > 0) await client.SyncAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var batch in Deleted.Chunk(SubtreeExport.Window))
+            await Task.WhenAll(batch.Select(CompareAsync)).ConfigureAwait(false);
+
+        async Task CompareAsync(PastZnode znode)
+        {
+            var stat = await client.ExistsAsync(znode.Path, cancellation: cancellationToken).ConfigureAwait(false);
+            if (stat != znode.Stat) throw ZabException.For(ZabError.BadVersion, znode.Path);
+        }
+    }
+
     /// <summary>Merges the deletions into writes that are in depth-first order.</summary>
     public IEnumerable<ZnodeWrite> With(IEnumerable<ZnodeWrite> writes)
     {

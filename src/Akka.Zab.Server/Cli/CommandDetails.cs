@@ -255,7 +255,8 @@ internal static class CommandDetails
 
             To deploy a file, use --data-only --overwrite --prune; the file then needs no ACLs. Without a terminal, you
             need --yes. Ephemeral znodes, their ancestors, /zookeeper and the zab-keep of a remaining znode stay. After
-            a conflict or an unreadable znode, nothing is deleted. Pruning keeps all paths in memory.
+            a conflict or an unreadable znode, nothing is deleted. An import of several transactions deletes last.
+            Pruning keeps all paths in memory.
 
             To compare two subtrees:
             zab export /a | zab import - --to /b --data-only --prune --dry-run --values

@@ -58,17 +58,41 @@ public sealed class ImportPruneTests(ScriptServer server) : IClassFixture<Script
         Assert.NotNull(await Client.ExistsAsync($"{_root}/a"));
     }
 
+    [Fact]
+    public async Task A_recreated_znode_is_found_without_extended_writes()
+    {
+        await CreateAsync("", "/a");
+        var prune = (await PlanAsync()).Prune;
+        await prune.VerifyAsync(Client, default);
+
+        await Client.DeleteAsync($"{_root}/a");
+        await CreateAsync("/a");
+
+        await Assert.ThrowsAsync<BadVersionException>(() => prune.VerifyAsync(Client, default));
+    }
+
+    [Fact]
+    public async Task A_large_import_deletes_last()
+    {
+        await CreateAsync("", "/old");
+
+        await (await PlanAsync(600_000)).ApplyAsync();
+
+        var (root, created) = (await Client.ExistsAsync(_root), await Client.ExistsAsync($"{_root}/new"));
+        Assert.True(root?.ChildrenZxid > created?.CreatedZxid);
+    }
+
     [Fact, Trait("Tier", "System")]
     public async Task The_command_compares_asks_and_prints_the_way_back()
     {
         await CreateAsync("", "/from", "/from/new", "/to", "/to/old");
         await Client.SetDataAsync($"{_root}/from", "2"u8.ToArray());
         var (before, file) = (await NamesAsync(), Path.Combine(server.Folder, "prune.json"));
-        var import = $"$ZAB import - --to {_root}/to --prune < {file}";
+        var import = $"$ZAB import - --servers {server.Address}{_root} --to /to --prune < {file}";
 
         var conflict = await server.RunAsync($"$ZAB export {_root}/from -o {file}; {import} --yes --values", 1);
         Assert.Contains("/to (data differs)  \"1\" -> \"2\"", conflict);
-        Assert.Contains($"delete     {_root}/to/old  \"1\"", conflict);
+        Assert.Contains("delete     /to/old  \"1\"", conflict);
         Assert.Contains("Add --yes", await server.RunAsync($"{import} --overwrite 2>&1", 1));
         Assert.Equal(before, await NamesAsync());
 

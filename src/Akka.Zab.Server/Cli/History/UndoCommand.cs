@@ -118,6 +118,10 @@ internal sealed class UndoCommand
             output.WriteLine($"{deletion} To bring back all of them instead: {deletion.UndoCommand}");
     }
 
+    /// <summary>Returns an undo command for the servers and the chroot of another command line.</summary>
+    public static string LineFor(ParseResult parsed, string arguments) => $"zab undo {arguments}"
+        + (parsed.GetValue<string?>("--servers") is { } given ? $" --servers {TerminalText.ShellWord(given)}" : "");
+
     /// <summary>Returns the present as a point to which an undo can return; null without a history.</summary>
     public static async Task<long?> NewestZxidAsync(ZabClient client, CancellationToken stop)
     {

@@ -88,7 +88,7 @@ internal sealed class ImportCommand
         var output = json ? Console.Error : Console.Out;
         if (!json || asks) print.WriteRows(output, withCreates: true);
         if (await UndoCommand.NewestZxidAsync(client, stop) is null)
-            output.WriteLine("This server keeps no history, so there is no way back. Export the subtree first.");
+            output.WriteLine("This server keeps no history, so there is no way back.");
         try
         {
             if (asks) output.WriteLine($"Planned: {print.Totals}.");
@@ -101,7 +101,8 @@ internal sealed class ImportCommand
         }
         // The way back must not reverse what others wrote during the question, and must be known after a failure.
         if (!applies || await UndoCommand.NewestZxidAsync(client, stop) is not { } zxid) return null;
-        var undo = $"zab undo {TerminalText.ShellWord(root)} --to {HistoryPrint.Zxid(zxid)} --delete-new";
+        var undo = UndoCommand.LineFor(
+            parsed, $"{TerminalText.ShellWord(root)} --to {HistoryPrint.Zxid(zxid)} --delete-new");
         output.WriteLine($"To go back: {undo}");
         return undo;
     }
@@ -175,7 +176,8 @@ internal sealed class ImportCommand
         {
             throw new RefusedException(
                 "The unreadable znodes exist, but were neither compared nor changed. "
-                + $"{(options.Prune ? "So nothing was deleted. " : "")}Log in with --auth or --sasl to check them.");
+                + (options.Prune ? "So nothing was deleted, and an undo must read them too. " : "")
+                + "Log in with --auth or --sasl to check them.");
         }
     }
 }

@@ -56,14 +56,17 @@ internal sealed class SetCommand
     }
 
     /// <summary>Sets empty input, which may come from a filter that has failed.</summary>
-    private static async Task<Stat> EmptyAsync(ZabClient client, string path, Input input, CancellationToken stop)
+    private static async Task<Stat> EmptyAsync(
+        ZabClient client, ZnodeRequest request, Input input, CancellationToken stop)
     {
+        var path = request.Path;
         var before = (await client.CallAsync(new Exists(path), stop) as StatReply)?.Stat;
         var stat = await SetAsync(client, path, input, stop);
         if (stat.Version == 0 || (before is { DataLength: 0 } empty && empty.Version + 1 == stat.Version)) return stat;
         Console.Error.WriteLine(
             $"zab: warning: Standard input was empty, so {TerminalText.Escape(path)} has lost its data. "
-            + $"If the servers keep a history, this brings it back: zab undo {HistoryPrint.Zxid(stat.ModifiedZxid)}");
+            + "If the servers keep a history, this brings it back: "
+            + UndoCommand.LineFor(request.Line, HistoryPrint.Zxid(stat.ModifiedZxid)));
         return stat;
     }
 
@@ -82,7 +85,7 @@ internal sealed class SetCommand
     private async Task RunAsync(ZabClient client, ZnodeRequest request, Input input, CancellationToken stop)
     {
         var stat = input.Data is [] && request.Line.GetValue(_value.Argument) == "-"
-            ? await EmptyAsync(client, request.Path, input, stop)
+            ? await EmptyAsync(client, request, input, stop)
             : await SetAsync(client, request.Path, input, stop);
         if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, stat));
     }
