@@ -25,7 +25,7 @@ internal static class ChangePreview
     public static IReadOnlyList<string> ToTransfer(int to, EnsembleState state) =>
     [
         $"Server {to} becomes the leader as soon as it has every write. Until then, new writes wait.",
-        "Clients reconnect automatically, usually within a tenth of a second. No session and no lock is lost.",
+        "By default, clients stay connected and notice only a short delay. No session and no lock is lost.",
         $"The epoch becomes {state.Epoch + 1}.",
     ];
 

@@ -168,6 +168,10 @@ internal sealed class VisibleTree(ZnodeTree tree, Viewer viewer, bool mayOperate
     /// <summary>True if the znode exists and the user has the permission on it.</summary>
     public bool May(string path, Permissions needed) => tree.TryGet(path, out var znode) && viewer.Has(needed, znode.Acl);
 
+    /// <summary>True if the ACLs let the user change the leader. As on the leader, an open ACL always does.</summary>
+    public bool MayReconfigure => tree.TryGet(PathRules.Config, out var config)
+        && (viewer with { DenyOpen = false }).Has(Permissions.Write, config.Acl);
+
     /// <summary>True if an ACL grants the user the permission. Null is the open ACL.</summary>
     public bool Grants(IReadOnlyList<Acl>? acl, Permissions needed) => viewer.Has(needed, acl);
 
@@ -175,6 +179,10 @@ internal sealed class VisibleTree(ZnodeTree tree, Viewer viewer, bool mayOperate
     public Identities Who => viewer.Who;
 
     public Stat? StatOf(string path) => Read(new Exists(path)) is StatReply reply ? reply.Stat : null;
+
+    /// <summary>Says when the servers delete a znode; null if it is missing or not readable.</summary>
+    public string? LifetimeOf(string path) =>
+        tree.TryGet(path, out var znode) && viewer.Has(Permissions.Read, znode.Acl) ? Lifetime.Of(znode) : null;
 
     public IReadOnlyList<string> NamesIn(string path) => Read(new GetChildren(path)) is ChildrenReply reply ? reply.Names : [];
 

@@ -23,6 +23,19 @@ internal static class BrowserData
         return new(data[..^1]);
     });
 
+    /// <summary>True if the editor has unsaved changes, or the browser does not say.</summary>
+    public static async Task<bool> HasDraftAsync(IJSRuntime browser)
+    {
+        try
+        {
+            return await browser.InvokeAsync<bool>("zab.hasDraft");
+        }
+        catch (Exception e) when (e is JSException or JSDisconnectedException or OperationCanceledException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Reads a file, or refuses it before any transfer.</summary>
     public static Task<Outcome<byte[]>> ReadAsync(IBrowserFile file, DataLimit limit) => TryAsync(async () =>
     {

@@ -73,6 +73,21 @@ internal static class DataText
         return lines.Count <= MaxElements ? lines : [new DataLine(string.Join('\n', lines.Select(static line => line.Text)))];
     }
 
+    /// <summary>Says where an edit breaks a JSON object or array; null if it does not.</summary>
+    public static string? BrokenJson(string before, string edited)
+    {
+        if (TryJson(before) is null) return null;
+        try
+        {
+            JsonDocument.Parse(edited).Dispose();
+            return null;
+        }
+        catch (JsonException e)
+        {
+            return $"The stored value is valid JSON, but yours has an error in line {e.LineNumber + 1}.";
+        }
+    }
+
     static string? TryJson(string text)
     {
         // A bare number is valid JSON too, but reads better as text.

@@ -24,8 +24,13 @@
     checkAge();
     setInterval(checkAge, 500);
 
+    const hasDraft = () => [...document.querySelectorAll('[data-initial]')]
+        .some(area => area.value !== area.dataset.initial);
+    addEventListener('beforeunload', event => { if (hasDraft()) event.preventDefault(); });
+
     // BrowserData.cs calls these.
     window.zab = {
+        hasDraft,
         paddedText: area => new TextEncoder().encode(area.value + ' '),
         download: async (name, stream) => {
             const href = URL.createObjectURL(new Blob([await stream.arrayBuffer()], { type: 'application/octet-stream' }));

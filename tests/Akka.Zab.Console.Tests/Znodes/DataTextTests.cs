@@ -8,6 +8,15 @@ namespace Akka.Zab.Pages.Tests.Znodes;
 public sealed class DataTextTests
 {
     [Theory]
+    [InlineData("{}", "{", true)]
+    [InlineData("[1]", "", true)]
+    [InlineData("{}", "null", false)]
+    [InlineData("{", "{{", false)]
+    [InlineData("5", "five", false)]
+    public void Only_an_edit_that_breaks_valid_JSON_is_questioned(string before, string edited, bool asks) =>
+        Assert.Equal(asks, DataText.BrokenJson(before, edited) is not null);
+
+    [Theory]
     [InlineData("""{"a":1}""", "Json")]
     [InlineData("[1, 2]", "Json")]
     [InlineData("42", "Text")]

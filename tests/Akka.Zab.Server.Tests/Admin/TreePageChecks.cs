@@ -24,9 +24,11 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await checks.EditsChangeOnlyWhatWasTypedAsync();
         await checks.TheSlashKeyStartsASearchAsync();
         await checks.AConflictKeepsTheDraftAsync();
+        await checks.ADraftIsDiscardedOnlyAfterAQuestionAsync();
         await checks.FilesKeepTheirBytesAsync();
         await checks.TheAclIsEditedAsync();
         await checks.OnlyThePreviewIsDeletedAsync();
+        await checks.AContainerIsNotCalledPersistentAsync();
     }
 
     /// <summary>Checks that a server with <c>acl.inherit</c> does not call a new child open.</summary>
@@ -51,7 +53,7 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         const string Text = "\uFEFF\n{ \"a\":1.0,\r\n\t\"b\" : \"\\u00e9\u00a0😀\"\r}\r\n";
         await zab.SetDataAsync(Path, Encoding.Unicode.GetBytes(Text));
         await ExpectVersionAsync(1);
-        Assert.Equal(Encoding.Unicode.GetBytes($"{Text}2"), (await TypeAsync("2")).Data);
+        Assert.Equal(Encoding.Unicode.GetBytes($"{Text}2"), (await TypeAsync("2", breaksJson: true)).Data);
     }
 
     async Task TheSlashKeyStartsASearchAsync()
@@ -77,7 +79,42 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await ExpectRefusalAsync("Save", "created it again");
         await Expect(Editor).ToHaveValueAsync("mine");
         Assert.Equal(Bytes("new"), (await zab.GetDataAsync(Path)).Data);
+    }
+
+    async Task ADraftIsDiscardedOnlyAfterAQuestionAsync()
+    {
+        const string MayUnload = "() => dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+        Assert.False(await page.EvaluateAsync<bool>(MayUnload));
+        ILocator[] exits = [page.Locator("nav a[href=locks]"), page.GetByTitle("/zookeeper"), Button("Cancel")];
+        foreach (var exit in exits)
+        {
+            await exit.ClickAsync();
+            await DeclineAsync("Discard your edit?");
+            await Expect(Editor).ToHaveValueAsync("mine");
+        }
         await Button("Cancel").ClickAsync();
+        await ConfirmAsync("Discard");
+
+        await Button("Edit").ClickAsync();
+        await Expect(Editor).ToHaveValueAsync("new");
+        Assert.True(await page.EvaluateAsync<bool>(MayUnload));
+        await Button("Cancel").ClickAsync();
+        await Expect(Editor).ToHaveCountAsync(0);
+    }
+
+    async Task AContainerIsNotCalledPersistentAsync()
+    {
+        await zab.CreateAsync("/box", null, CreateMode.Container);
+        await page.GotoAsync($"{address}tree?at=/box");
+        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+        await Expect(page.Locator(".head .sub")).ToContainTextAsync("Container: deleted with its data");
+    }
+
+    async Task DeclineAsync(string question)
+    {
+        await Expect(Dialog).ToContainTextAsync(question);
+        await Dialog.GetByText("Cancel").ClickAsync();
+        await Expect(Dialog).ToHaveCountAsync(0);
     }
 
     async Task FilesKeepTheirBytesAsync()
@@ -153,12 +190,19 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         Assert.Null(await zab.ExistsAsync(Path));
     }
 
-    async Task<DataReply> TypeAsync(string text)
+    async Task<DataReply> TypeAsync(string text, bool breaksJson = false)
     {
         await Button("Edit").ClickAsync();
         await Editor.PressAsync("Control+End");
         await page.Keyboard.TypeAsync(text);
         await Button("Save").ClickAsync();
+        if (breaksJson)
+        {
+            await DeclineAsync("Save invalid JSON?");
+            await Expect(Alert).ToContainTextAsync("Nothing was saved");
+            await Button("Save").ClickAsync();
+            await ConfirmAsync("Save anyway");
+        }
         await Expect(Editor).ToHaveCountAsync(0);
         return await zab.GetDataAsync(Path);
     }
