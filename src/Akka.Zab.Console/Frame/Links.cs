@@ -12,6 +12,9 @@ internal static class Links
     public static string History(string path, HistoryPoint? since) =>
         Of("/history", ("since", since?.ToString()), ("path", path == "/" ? null : path));
 
+    /// <summary>The sessions page with a session selected.</summary>
+    public static string Session(long id) => Of("/sessions", ("find", $"0x{id:x}"));
+
     static string Of(string page, params (string Name, string? Value)[] parameters) =>
         $"{page}?{string.Join('&', parameters.Where(static one => one.Value is not null).Select(static one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"))}"
             .TrimEnd('?');

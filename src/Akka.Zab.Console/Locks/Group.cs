@@ -17,14 +17,15 @@ internal sealed record GroupMember(string Name, string Detail, DateTimeOffset Si
 /// <param name="IsParty">True for kazoo's party and shallow party.</param>
 internal sealed partial record Group(string Path, ImmutableArray<GroupMember> Members, bool IsParty)
 {
-    public string Name => Path.Length == 0 ? "/" : Path[(Path.LastIndexOf('/') + 1)..];
+    public string Name => RecipeName.Of(Path[(Path.LastIndexOf('/') + 1)..]);
 
     public static Group Of(string path, List<Ephemeral> znodes) => new(
         path,
         [
             .. znodes.Select(static znode => IsInParty(znode)
                 ? new GroupMember(znode.Client, "", znode.Since, znode.Session)
-                : new GroupMember(znode.Name, AddressIn(znode.Text), znode.Since, znode.Session)).OrderBy(static member => member.Name, StringComparer.Ordinal),
+                : new GroupMember(RecipeName.Of(znode.Name), AddressIn(znode.Text), znode.Since, znode.Session))
+                .OrderBy(static member => member.Name, StringComparer.Ordinal),
         ],
         znodes.TrueForAll(IsInParty));
 

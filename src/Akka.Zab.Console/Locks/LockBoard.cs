@@ -19,7 +19,7 @@ internal sealed record LockBoard(
     {
         var (left, isPartial) = Ephemeral.Read(tree);
         var work = SharedWork.Take(tree, left);
-        var queues = new RecipeReader(tree, left).TakeQueues()
+        var queues = new RecipeReader(tree.DataOf, left).TakeQueues()
             .OrderByDescending(static queue => queue.Waiting.Length).ThenBy(static queue => queue.Path, StringComparer.Ordinal).ToImmutableArray();
         var groups = left.Where(static group => group.Value.Count > 0).Select(static group => Group.Of(group.Key, group.Value));
         var (deadlocks, stuck) = WaitForGraph.Analyze(queues);
@@ -50,7 +50,12 @@ internal sealed record LockBoard(
     {
         foreach (var queue in Queues.Where(queue => queue.Holders.Any(one => one.Session == session)))
         {
-            var what = queue.Kind switch { RecipeKind.Election => "Leadership of", RecipeKind.Semaphore => "Its permit of", _ => "The lock" };
+            var what = queue.Kind switch
+            {
+                RecipeKind.Election => "Leadership of",
+                RecipeKind.Semaphore => "Its permit of",
+                _ => $"The {queue.Noun}",
+            };
             if (queue.Kind == RecipeKind.Lock && queue.Holders.Any(one => one.Session != session))
                 yield return $"{what} {queue.Name} stays with its other readers.";
             else if (queue.Waiting.FirstOrDefault(one => one.Session != session) is { } successor)
@@ -73,6 +78,7 @@ internal sealed record LockBoard(
         [
             (count(RecipeKind.Lock), "lock is held", "locks are held"), (count(RecipeKind.Semaphore), "semaphore is in use", "semaphores are in use"),
             (count(RecipeKind.Election), "election has a leader", "elections have a leader"), (Groups.Length, "group has members", "groups have members"),
+            (count(RecipeKind.Lease), "lease is held", "leases are held"),
             (Work.Partitions.Count, "workload is partitioned", "workloads are partitioned"),
             (Work.Jobs.Count, "job is scheduled", "jobs are scheduled"),
         ];

@@ -13,6 +13,9 @@ internal enum RecipeKind
 
     /// <summary>A semaphore, whose holders have one permit each.</summary>
     Semaphore,
+
+    /// <summary>An Akka.NET lease: one znode, with a holder and no waiters.</summary>
+    Lease,
 }
 
 /// <summary>A lock node of our recipes, Curator's or kazoo's, parsed from its name.</summary>

@@ -1,21 +1,23 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.Locks;
 
 /// <summary>Recognizes our, Curator's and kazoo's recipes. Each recipe takes its znodes out of those that are left.</summary>
-/// <param name="tree">The tree.</param>
+/// <param name="dataOf">Reads the znodes of kazoo's semaphores; returns null if one is missing or unreadable.</param>
 /// <param name="left">The ephemeral znodes that no recipe has taken, by parent path.</param>
-internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, List<Ephemeral>> left)
+internal sealed partial class RecipeReader(Func<string, DataReply?> dataOf, Dictionary<string, List<Ephemeral>> left)
 {
-    const string KazooMutex = "-__lock__";
+    /// <summary>The suffix of the lock beside a semaphore of kazoo's.</summary>
+    public const string KazooMutex = "-__lock__";
 
     /// <summary>Takes all wait queues. Semaphores go first, because they contain locks.</summary>
     public List<WaitQueue> TakeQueues() =>
     [
         .. left.Keys.Select(TakeSemaphore).Concat(left.Keys.Select(TakeKazooSemaphore)).Concat(left.Keys.Select(TakeLock)).OfType<WaitQueue>(),
+        .. left.Keys.SelectMany(TakeLeases),
     ];
 
     /// <summary>Our semaphore has <c>given</c> and <c>waiting</c>; Curator's, which ours also joins, has <c>leases</c> and <c>locks</c>.</summary>
@@ -50,7 +52,7 @@ internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, 
     WaitQueue? TakeKazooSemaphore(string parent)
     {
         var path = parent.EndsWith(KazooMutex, StringComparison.Ordinal) ? parent[..^KazooMutex.Length] : parent;
-        if (path.Length == 0 || tree.StatOf(path + KazooMutex) is null || tree.DataOf(path) is not { } pool) return null;
+        if (path.Length == 0 || dataOf(path + KazooMutex) is null || dataOf(path) is not { } pool) return null;
         var leases = Take(path, static name => KazooLease().IsMatch(name) ? new WaitNode(name, LockRules.Shared, 0) : null);
         // kazoo encodes a waiter's identifier twice, which stores it as a Python bytes literal.
         var waiters = Take(path + KazooMutex, WaitNode.Parse)
@@ -66,6 +68,17 @@ internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, 
         var isElection = kinds.Contains(RecipeKind.Election) || (!kinds.Contains(RecipeKind.Lock) && ElectionPath().IsMatch(path));
         var all = Take(path, WaitNode.Parse);
         return all.Count == 0 ? null : WaitQueue.Of(path, isElection ? RecipeKind.Election : RecipeKind.Lock, all);
+    }
+
+    /// <summary>Leases are recognized by their default folder, and elsewhere by the names that Akka.NET uses.</summary>
+    List<WaitQueue> TakeLeases(string parent)
+    {
+        var isDefault = parent.EndsWith("/leases", StringComparison.Ordinal);
+        bool isLease(Ephemeral znode) => isDefault || (LeaseName().IsMatch(znode.Name) && Owner().IsMatch(znode.Text));
+        var holders = left[parent].FindAll(isLease)
+            .ConvertAll(znode => znode.As(new WaitNode(znode.Name, LockRules.Exclusive, 0), parent));
+        left[parent].RemoveAll(isLease);
+        return holders.ConvertAll(static holder => WaitQueue.Of(holder.Znode, RecipeKind.Lease, [holder]));
     }
 
     /// <summary>Returns the recipe that a znode proves; null if it fits both a lock and an election.</summary>
@@ -87,7 +100,7 @@ internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, 
         left.GetValueOrDefault(parent)?.RemoveAll(znode =>
         {
             if (parse(znode.Name) is not { } node) return false;
-            taken.Add(znode.As(node));
+            taken.Add(znode.As(node, parent));
             return true;
         });
         return [.. taken.OrderBy(static one => one.Zxid)];
@@ -95,6 +108,12 @@ internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, 
 
     [GeneratedRegex("^[0-9a-f]{32}$")]
     private static partial Regex KazooLease();
+
+    [GeneratedRegex("-singleton-|-shard-|-akka-sbr$")]
+    private static partial Regex LeaseName();
+
+    [GeneratedRegex(@"^[\w-]+@\S+:[0-9]+$")]
+    private static partial Regex Owner();
 
     // The words also count as parts of a name in camel case.
     [GeneratedRegex("((?<![A-Za-z])|(?<=[a-z])(?=[A-Z]))(?i:elect(ion(s|path)?)?|leader(s|ship)?|latch)(?![a-z])|/(master|primary)$")]

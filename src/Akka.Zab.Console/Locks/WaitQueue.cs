@@ -11,6 +11,12 @@ namespace Akka.Zab.Pages.Locks;
 /// <param name="Zxid">The transaction that created its lock node.</param>
 internal sealed record Contender(WaitNode WaitNode, long Session, string? Name, DateTimeOffset Since, long Zxid = 0)
 {
+    /// <summary>The path of its lock node.</summary>
+    public string Znode { get; init; } = "";
+
+    /// <summary>Its machine and process id, which are then part of its name; null if its lock node has none.</summary>
+    public string? Process { get; init; }
+
     /// <summary>Sorts the requests of different queues, oldest first.</summary>
     public (long, DateTimeOffset) Order => (Zxid, Since);
 
@@ -33,13 +39,26 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     /// <summary>The holders and waiters, in queue order.</summary>
     public ImmutableArray<Contender> All { get; private init; }
 
+    /// <summary>The decoded path, which tells apart the recipes of different applications.</summary>
+    public string Title => RecipeName.Of(Path);
+
+    /// <summary>The kind of recipe, as a noun.</summary>
+    public string Noun => Kind switch
+    {
+        RecipeKind.Election => "election",
+        RecipeKind.Semaphore => "semaphore",
+        RecipeKind.Lease => "lease",
+        _ => "lock",
+    };
+
     /// <summary>The last path segment, or the last two if the last one is generic, such as "lock".</summary>
     public string Name
     {
         get
         {
             var parts = Path.Split('/');
-            return parts.Length > 2 && parts[^1] is "lock" or "leader" or "election" or "mutex" ? $"{parts[^2]}/{parts[^1]}" : parts[^1];
+            var isGeneric = parts.Length > 2 && parts[^1] is "lock" or "leader" or "election" or "mutex";
+            return RecipeName.Of(isGeneric ? $"{parts[^2]}/{parts[^1]}" : parts[^1]);
         }
     }
 

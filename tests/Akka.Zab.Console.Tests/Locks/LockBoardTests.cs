@@ -45,6 +45,36 @@ public sealed class LockBoardTests
     public void The_path_decides_only_what_the_nodes_leave_open(string path, Library library, string kind) =>
         Assert.Equal(kind, $"{Assert.Single(new Scene().Enqueue(path, 1, library).Board().Queues).Kind}");
 
+    [Theory]
+    [InlineData("web-1/7 shop", "shop on web-1/7", null)]
+    [InlineData("web-1/7", "web-1/7", null)]
+    [InlineData("akka://orders/user/billing", "akka://orders/user/billing", "session 0x1")]
+    public void A_holder_is_told_apart_from_its_replicas(string data, string name, string? detail)
+    {
+        var holder = Assert.Single(new Scene().Create("/x/lock-0000000000", 1, data).Board().Queues).Holders[0];
+
+        Assert.Equal((name, detail), (holder.Client, new SessionAddresses().Of(holder)));
+    }
+
+    [Theory]
+    [InlineData("/shop/order%201", "/shop/order 1")]
+    [InlineData("/shop/100%", "/shop/100%")]
+    [InlineData("/shop/a%E2%80%AEb", "/shop/a%E2%80%AEb")]
+    public void A_path_is_decoded_unless_that_hides_characters(string path, string title) =>
+        Assert.Equal(title, Assert.Single(new Scene().Enqueue(path, 1).Board().Queues).Title);
+
+    [Theory]
+    [InlineData("/app/leases/report", "me", 1)]
+    [InlineData("/custom/orders-shard-carts-1", "orders@web-1:2552", 1)]
+    [InlineData("/services/db-shard-1", "web-1:5432", 0)]
+    public void A_lease_is_not_a_member_of_a_group(string path, string data, int leases)
+    {
+        var board = new Scene().Create(path, 1, data).Board();
+
+        Assert.Equal(leases, board.Queues.Count(queue => queue.Kind == RecipeKind.Lease && queue.Path == path));
+        Assert.Equal(1 - leases, board.Groups.Length);
+    }
+
     [Fact]
     public void Threads_that_share_sessions_in_one_queue_are_not_deadlocked() =>
         Assert.Empty(new Scene().Enqueue("/x", 1).Enqueue("/x", 2).Enqueue("/x", 1).Enqueue("/x", 2).Board().Stuck);

@@ -44,6 +44,23 @@ internal sealed class ClientPageChecks(IPage page, Uri address)
         }
     }
 
+    /// <summary>Follows a candidate, whose long id names no machine, to its session.</summary>
+    public async Task FollowLeaderAsync(string clientPort)
+    {
+        await using var zab = await ZabClient.ConnectAsync(clientPort, _options);
+        var id = $"akka://orders/user/<b>{new string('w', 150)}";
+        await zab.CreateAsync(
+            "/shop/a%20b/_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-latch-", System.Text.Encoding.UTF8.GetBytes(id),
+            new CreateOptions { Mode = CreateMode.EphemeralSequential, Parents = MissingParents.Create });
+        await OpenAsync("locks");
+        var leader = page.Locator("#elections .holders");
+        await Expect(page.Locator("#elections .lkn")).ToHaveTextAsync("/shop/a b");
+        await Expect(leader).ToContainTextAsync("127.0.0.1:");
+        Assert.Equal(0, await leader.EvaluateAsync<int>("cell => cell.scrollWidth - cell.clientWidth"));
+        await leader.GetByText(id).ClickAsync();
+        await Expect(page).ToHaveURLAsync($"{address}sessions?find=0x{zab.SessionId:x}");
+    }
+
     /// <summary>Deadlocks two clients on a lock and a semaphore, and expects the button to wake both.</summary>
     public async Task BreakDeadlockAsync(string clientPort)
     {

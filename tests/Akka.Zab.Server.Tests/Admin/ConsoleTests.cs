@@ -35,6 +35,12 @@ public sealed partial class ConsoleTests
         // The prerendered page has that heading too; data-live appears only once the live connection works.
         await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1, new() { Timeout = 15_000 });
 
+        await page.GetByText("Transfer leadership…").ClickAsync();
+        await Expect(page.Locator("#needs")).ToContainTextAsync("akka.zab.acl.super-digest");
+        await Expect(page.Locator(".effects")).ToContainTextAsync("clients stay connected");
+        await Expect(page.Locator(".mud-dialog button.main")).ToBeDisabledAsync();
+        await page.Locator(".mud-dialog").GetByText("Cancel").ClickAsync();
+
         ensemble.Kill(leader);
 
         await Expect(heading).ToHaveTextAsync(new Regex($"Server [^{leader}] leads"), _soon);
@@ -56,6 +62,7 @@ public sealed partial class ConsoleTests
 
         var (clients, other) = (new ClientPageChecks(page, address), (follower % 3) + 1);
         await clients.FindWatcherAsync($"127.0.0.1:{ensemble.Ports[other - 1]}", other, down: leader);
+        await clients.FollowLeaderAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
         await clients.BreakDeadlockAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
         await clients.ShowSharedWorkAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
 

@@ -1,0 +1,17 @@
+using System.Globalization;
+
+namespace Akka.Zab.Pages.Locks;
+
+/// <summary>Shows the names that lock providers and leases percent-encode as the application wrote them.</summary>
+internal static class RecipeName
+{
+    /// <summary>Decodes a name or a path, unless the result has invisible characters. Empty is the root.</summary>
+    public static string Of(string stored) => Uri.UnescapeDataString(stored) switch
+    {
+        "" => "/",
+        var decoded => decoded.Any(IsInvisible) ? stored : decoded,
+    };
+
+    private static bool IsInvisible(char c) =>
+        char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format;
+}
