@@ -59,8 +59,9 @@ internal static class ZabCommand
             (AclCommand.Create(), "Show or change who may access znodes"),
             (QuotaCommand.Create(), "Show or change the size limits of subtrees")),
         new(
-            "Run a program under a lock",
-            (LockCommand.Create(), "Take a lock, and hold it while a program runs")),
+            "Use locks",
+            (LockCommand.Create(), "Take a lock, and hold it while a program runs"),
+            (LocksCommand.Create(), "List locks and elections, with holders and waiters")),
         new(
             "See and undo changes",
             (HistoryCommand.Create(), "List who changed or deleted a znode"),

@@ -44,11 +44,14 @@ public sealed class CommandAdviceTests(ScriptServer server) : IClassFixture<Scri
     }
 
     [Fact]
-    public async Task A_lock_that_waits_in_a_script_prints_no_notice()
+    public async Task A_lock_that_waits_in_a_script_names_the_holder_only_when_it_gives_up()
     {
         await HoldAsync("/quiet", "web", Acl.Open);
 
-        Assert.DoesNotContain("Waiting", await server.RunAsync("$ZAB lock --wait 1 /quiet -- true", exitCode: 1));
+        Assert.Equal(
+            "zab: The lock /quiet is held by another client; the program was not run. "
+            + $"The holder is \"web\" (session 0x{server.Client.SessionId:x}).",
+            await server.RunAsync("$ZAB lock --wait 1 /quiet -- true", exitCode: 1));
     }
 
     [Fact]

@@ -27,7 +27,8 @@ internal sealed class LockCommand
     };
 
     readonly Option<double?> _wait = Seconds(
-        "--wait", "Give up after this many seconds, with exit code 1. Default: wait until the lock is free.",
+        "--wait", "Give up after this many seconds, with exit code 1, and name the holder. "
+        + "Default: wait until the lock is free.",
         double.NegativeInfinity, double.PositiveInfinity);
 
     readonly Option<double?> _killAfter = Seconds(
@@ -74,6 +75,7 @@ internal sealed class LockCommand
         };
         using var signals = new LockSignals();
         var outcome = new Message(MessageKind.Cancelled);
+        var holder = "";
         try
         {
             await _session.RunAsync(parsed, HoldAsync, signals.Waiting, Timeout.InfiniteTimeSpan, options);
@@ -84,7 +86,7 @@ internal sealed class LockCommand
         }
         catch (RefusedException e) when (outcome.Kind == MessageKind.Cancelled)
         {
-            throw new RefusedException($"{e.Message.TrimEnd('.')}; the program was not run.");
+            throw new RefusedException($"{e.Message.TrimEnd('.')}; the program was not run.{holder}");
         }
         var (exitCode, error) = run.Explain(outcome);
         return error is null ? exitCode : throw new RefusedException(error, exitCode);
@@ -93,10 +95,13 @@ internal sealed class LockCommand
         {
             var mutex = new ZabMutex(client, path);
             await using var notice = Console.IsErrorRedirected ? null : new WaitNotice(client, path);
-            return wait > MaxSeconds
+            var hold = wait > MaxSeconds
                 ? await mutex.AcquireAsync(signals.Waiting)
-                : await mutex.TryAcquireAsync(TimeSpan.FromSeconds(Math.Max(0, wait)), signals.Waiting)
-                    ?? throw new RefusedException($"The lock {path} is held by another client.");
+                : await mutex.TryAcquireAsync(TimeSpan.FromSeconds(Math.Max(0, wait)), signals.Waiting);
+            if (hold is not null) return hold;
+            if (await WaitNotice.TryFindHolderAsync(client, path, signals.Waiting) is { } found)
+                holder = $" The holder is {found}.";
+            throw new RefusedException($"The lock {path} is held by another client.");
         }
 
         async Task HoldAsync(ZabClient client)

@@ -11,6 +11,7 @@ namespace Akka.Zab.Server.Cli.Locks;
 internal sealed class WaitNotice : IAsyncDisposable
 {
     static readonly TimeSpan _firstDelay = TimeSpan.FromMilliseconds(500), _interval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan _lookupTimeout = TimeSpan.FromSeconds(5);
 
     readonly CancellationTokenSource _stop = new();
     readonly Task _printing;
@@ -30,6 +31,19 @@ internal sealed class WaitNotice : IAsyncDisposable
             ErrorReply { Error: ZabError.NoAuth } => "a client whose lock node you may not read",
             _ => null,
         };
+    }
+
+    /// <summary>Like <see cref="FindHolderAsync"/>, but returns null if the servers fail or are slow.</summary>
+    public static async Task<string?> TryFindHolderAsync(ZabClient client, string path, CancellationToken stop)
+    {
+        try
+        {
+            return await FindHolderAsync(client, path, stop).WaitAsync(_lookupTimeout, stop);
+        }
+        catch (Exception e) when (e is ZabException or TimeoutException)
+        {
+            return null;
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -24,6 +24,13 @@ internal sealed class ZnodeCommand
 
     public Command Command { get; }
 
+    /// <summary>Makes the path optional, with the root as its default.</summary>
+    public ZnodeCommand FromRootByDefault()
+    {
+        _path.DefaultValueFactory = static _ => "/";
+        return this;
+    }
+
     /// <summary>Sets an action without output. It accepts <c>--json</c>, which its help leaves out.</summary>
     public Command Deletes(Func<ZabClient, ZnodeRequest, CancellationToken, Task> delete)
     {

@@ -1,0 +1,78 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Pages.Locks;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+
+namespace Akka.Zab.Server.Cli.Locks;
+
+/// <summary><c>zab locks</c>: who holds and who waits for the locks in a subtree.</summary>
+internal static class LocksCommand
+{
+    public static Command Create() => new ZnodeCommand(
+        "locks",
+        "Lists the locks, elections, semaphores and leases at and below a path, with holders, ages and waiters.",
+        "zab locks /orders").FromRootByDefault().Reads(static async (client, request, stop) =>
+        {
+            var (queues, unreadable) = await new LockSurvey(client, stop).ReadAsync(request.Path);
+            var now = DateTimeOffset.UtcNow;
+            if (request.Json)
+                JsonOutput.Print(Json(queues, unreadable, now));
+            else if (queues.Length + unreadable.Length == 0)
+                Console.Error.WriteLine($"zab: No lock is held at or below {TerminalText.Escape(request.Path)}.");
+            else
+                foreach (var line in queues.SelectMany(queue => Lines(queue, now))) Console.WriteLine(line);
+
+            if (unreadable is not [var first, ..]) return;
+            throw new RefusedException(
+                $"The list is incomplete: no permission to read {Display.Count(unreadable.Length, "znode")}, such as "
+                + $"{TerminalText.Escape(first)}. Give a narrower path, or log in with --auth, --sasl or --cert.");
+        });
+
+    private static IEnumerable<string> Lines(WaitQueue queue, DateTimeOffset now)
+    {
+        var name = queue.Title == queue.Path ? "" : $" {TerminalText.Quote(queue.Name)}";
+        var permits = queue.Permits is { } count ? $", {Display.Count(count, "permit")}" : "";
+        var waiting = queue.Waiting.IsEmpty ? "" : $", {queue.Waiting.Length} waiting";
+        yield return $"{TerminalText.Escape(queue.Path)}  {queue.Noun}{name}{permits}{waiting}";
+        foreach (var holder in queue.Holders)
+        {
+            yield return Line(queue.Kind == RecipeKind.Election ? "leader" : "holder", holder);
+            yield return $"          znode {TerminalText.ShellWord(holder.Znode)}";
+        }
+        foreach (var waiter in queue.Waiting) yield return Line("waiter", waiter);
+
+        string Line(string role, Contender one) =>
+            $"  {role}  {(one.Name is null ? "unnamed" : TerminalText.Quote(one.Name))}, session 0x{one.Session:x}, "
+            + (one.WaitNode.Kind != LockRules.Exclusive ? $"{one.WaitNode.Kind}, " : "")
+            + $"age {Display.Since(one.Since, now)}";
+    }
+
+    private static JsonObject Json(WaitQueue[] queues, string[] unreadable, DateTimeOffset now) => new()
+    {
+        ["locks"] = new JsonArray([.. queues.Select(queue => Json(queue, now))]),
+        ["unreadablePaths"] = new JsonArray([.. unreadable.Select(static path => (JsonNode)path)]),
+    };
+
+    private static JsonObject Json(WaitQueue queue, DateTimeOffset now) => new()
+    {
+        ["path"] = queue.Path,
+        ["name"] = queue.Name,
+        ["kind"] = queue.Noun,
+        ["permits"] = queue.Permits,
+        ["holders"] = new JsonArray([.. queue.Holders.Select(one => Json(one, now))]),
+        ["waiters"] = new JsonArray([.. queue.Waiting.Select(one => Json(one, now))]),
+    };
+
+    private static JsonObject Json(Contender one, DateTimeOffset now) => new()
+    {
+        ["client"] = one.Name,
+        ["process"] = one.Process,
+        ["session"] = $"0x{one.Session:x}",
+        ["znode"] = one.Znode,
+        ["mode"] = one.WaitNode.Kind,
+        ["since"] = one.Since.UtcDateTime,
+        ["ageMs"] = Math.Max(0, (long)(now - one.Since).TotalMilliseconds),
+    };
+}

@@ -1,0 +1,74 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Server.Tests.Znodes;
+
+/// <summary><c>zab locks</c>, with a chroot for each test.</summary>
+public sealed class LocksCommandTests(ScriptServer server) : IClassFixture<ScriptServer>
+{
+    private readonly string _chroot = $"/{Guid.NewGuid():N}";
+
+    [Fact]
+    public async Task Holders_and_waiters_are_printed_as_text()
+    {
+        await CreateAsync("/a%20b/lock-0000000001", "web-1/7 shop");
+        await CreateAsync("/a%20b/lock-0000000002", "x\u202ey");
+
+        var (exitCode, output, _) = await RunAsync("locks");
+
+        Assert.Equal(0, exitCode);
+        Assert.StartsWith("/a%20b  lock \"a b\", 1 waiting", output);
+        Assert.Contains($"holder  \"shop on web-1/7\", session 0x{server.Client.SessionId:x}, age ", output);
+        Assert.Contains("20b/lock-0000000001", output);
+        Assert.Contains("waiter  \"x\\u202ey\"", output);
+    }
+
+    [Fact]
+    public async Task Deleting_the_listed_znode_passes_the_leadership_on()
+    {
+        await CreateAsync("/leader/lock-0000000001", "a");
+        await CreateAsync("/leader/lock-0000000002", "b");
+        await CreateAsync("/other/lock-0000000001", "c");
+
+        await RunAsync("delete", $"{(await OnlyAsync("/leader"))["holders"]![0]!["znode"]}");
+
+        var election = await OnlyAsync("/leader");
+        Assert.Equal(("election", "b"), ($"{election["kind"]}", $"{election["holders"]![0]!["client"]}"));
+    }
+
+    [Fact]
+    public async Task A_waiter_is_not_taken_for_a_holder_that_was_not_read()
+    {
+        await CreateAsync("/closed/lock-0000000001", "secret");
+        await CreateAsync("/closed/lock-0000000002", "second");
+        await CreateAsync("/leases/billing", "visible");
+        await RunAsync("acl", "set", "/closed/lock-0000000001", "world:anyone:a");
+
+        var (exitCode, output, errors) = await RunAsync("locks");
+
+        Assert.Equal(1, exitCode);
+        Assert.StartsWith("/leases/billing  lease", output);
+        Assert.Contains("incomplete", errors);
+        Assert.Empty((await RunAsync("locks", "/closed/lock-0000000002")).Output);
+    }
+
+    [Fact]
+    public async Task The_waiters_of_a_kazoo_semaphore_are_found_beside_it()
+    {
+        await CreateAsync($"/h/{1:x32}", "a");
+        await CreateAsync($"/h-__lock__/{2:x32}__lock__0000000001", "b'b'");
+
+        Assert.Equal("b", $"{(await OnlyAsync("/h"))["waiters"]![0]!["client"]}");
+    }
+
+    private async Task<JsonNode> OnlyAsync(string path) =>
+        Assert.Single(JsonNode.Parse((await RunAsync("locks", path, "--json")).Output)!["locks"]!.AsArray())!;
+
+    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
+        InProcessCommand.RunAsync([.. arguments, "--servers", server.Address + _chroot]);
+
+    private async Task CreateAsync(string path, string data) => await server.Client.CreateAsync(
+        _chroot + path, Encoding.UTF8.GetBytes(data),
+        new CreateOptions { Mode = CreateMode.Ephemeral, Parents = MissingParents.Create });
+}
