@@ -171,6 +171,20 @@ internal static class CommandDetails
             A batch file's arguments are quoted, which doubles each quotation mark and a final backslash. A line break
             or more than one % gives exit code 126, because cmd.exe would interpret them.
             """,
+        "locks" => """
+            To free a lock, stop its holder: the lock passes on when that session ends. If you cannot, delete the
+            holder's znode with 'zab delete ZNODE'. The risk is two holders at once: the next waiter starts immediately,
+            while the old holder may still be working, and may never notice. Only fencing tokens protect against that.
+
+            It recognizes the recipes of Akka.Zab, Curator and kazoo. An age counts from the request, so a holder's
+            includes its wait. The console's Sessions page has each session's address.
+
+            It walks the whole subtree, and can miss a lock that changes hands meanwhile. If ACLs hide znodes, it lists
+            the other locks and gives exit code 1.
+
+            JSON: unreadablePaths, and locks with path, name, kind, permits, holders and waiters. Each holder and waiter
+            has client, process, session, znode, mode, since and ageMs.
+            """,
         "history" => """
             The znode need not exist any more. If the history starts after --since, it lists what it has and warns. The
             operation autoDelete means that the ensemble removed a container or TTL znode. For a time that a clock
