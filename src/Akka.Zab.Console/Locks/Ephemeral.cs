@@ -33,9 +33,7 @@ internal sealed partial record Ephemeral(string Name, Stat Stat, string Text)
             // Replicas share their label, so only the process tells them apart.
             if (Process is { } where)
                 return where == Text ? Text : $"{Display.Shorten(Text[(where.Length + 1)..], MaxName)} on {where}";
-            return HasCustomData && Text.Length <= MaxName && !Text.Contains('\n', StringComparison.Ordinal)
-                ? Text
-                : null;
+            return HasCustomData ? Display.Shorten(Text.TrimEnd().ReplaceLineEndings(" "), MaxName) : null;
         }
     }
 

@@ -40,7 +40,7 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public ImmutableArray<Contender> All { get; private init; }
 
     /// <summary>The decoded path, which tells apart the recipes of different applications.</summary>
-    public string Title => RecipeName.Of(Path);
+    public string Title => RecipeName.OfPath(Path);
 
     /// <summary>The kind of recipe, as a noun.</summary>
     public string Noun => Kind switch

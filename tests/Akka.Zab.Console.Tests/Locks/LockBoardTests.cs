@@ -58,6 +58,7 @@ public sealed class LockBoardTests
 
     [Theory]
     [InlineData("/shop/order%201", "/shop/order 1")]
+    [InlineData("/shop/a%2Fb", "/shop/\"a/b\"")]
     [InlineData("/shop/100%", "/shop/100%")]
     [InlineData("/shop/a%E2%80%AEb", "/shop/a%E2%80%AEb")]
     public void A_path_is_decoded_unless_that_hides_characters(string path, string title) =>

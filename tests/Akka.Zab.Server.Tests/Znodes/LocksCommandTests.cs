@@ -13,7 +13,7 @@ public sealed class LocksCommandTests(ScriptServer server) : IClassFixture<Scrip
     public async Task Holders_and_waiters_are_printed_as_text()
     {
         await CreateAsync("/a%20b/lock-0000000001", "web-1/7 shop");
-        await CreateAsync("/a%20b/lock-0000000002", "x\u202ey");
+        await CreateAsync("/a%20b/lock-0000000002", "x\u202ey\n");
 
         var (exitCode, output, _) = await RunAsync("locks");
 
