@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Numerics;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
@@ -80,7 +79,7 @@ internal sealed class RequestQueue(int connection)
         if (RequestIds.IsTracked(requestId) && _tracked?.Remove(number, out number) != true) return false;
         if (number - _head >= (uint)Count) return false;
         ref var slot = ref _slots[number & (uint)(_slots.Length - 1)];
-        Trace.Assert(!slot.Done, "A request was answered twice.");
+        Invariant.Holds(!slot.Done, "a request is answered once", requestId);
         slot.Done = true;
         slot.Zxid = zxid;
         slot.Content = content;

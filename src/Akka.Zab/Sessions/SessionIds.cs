@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
 
@@ -22,7 +22,7 @@ internal sealed class SessionIds(int serverId, long unixMs)
     public long Next()
     {
         _low = (_low + 1) & LowBits;
-        Trace.Assert(_top != 0, "A server's id is at least 1.");
+        Invariant.Holds(_top != 0, "a server's id is at least 1");
         return _top | _low;
     }
 }

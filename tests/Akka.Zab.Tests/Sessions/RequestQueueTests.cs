@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
@@ -28,6 +29,14 @@ public class RequestQueueTests
         Assert.True(_queue.Complete(id, 1, DoneReply.Instance));
         Assert.Single(_queue.Take());
         Assert.False(_queue.Complete(id, 1, DoneReply.Instance));
+    }
+
+    [Fact]
+    public void A_second_result_violates_an_invariant()
+    {
+        var id = _queue.Add(1);
+        _queue.Complete(id, 1, DoneReply.Instance);
+        Assert.Throws<InvariantViolatedException>(() => _queue.Complete(id, 1, DoneReply.Instance));
     }
 
     [Fact]
