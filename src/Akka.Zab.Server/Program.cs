@@ -3,10 +3,12 @@ using Akka.Zab.Server;
 using Akka.Zab.Server.Cli;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Host;
 using Akka.Zab.Server.Host.Logs;
 using Spectre.Console;
 
 args = RawArguments.Recover(args);
+if (args is ["server" or "dev" or "migrate" or "watch" or "lock" or Supervisor.Verb, ..]) RetainedRuntime.Begin();
 if (args is [Supervisor.Verb, .. var supervised]) return Supervisor.Run(supervised);
 
 // The pool starts with one thread for each core. With a CPU limit, one long request would leave none for heartbeats.

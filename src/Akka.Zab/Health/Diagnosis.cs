@@ -78,7 +78,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
             group state.Id by warning into same
             select new Finding(
                 FindingKind.Upkeep, [.. same], $"{same.Key} on {Servers([.. same])}",
-                "The console and the server's log have the details.", same.Key));
+                ServerCondition.AdviceFor(same.Key), same.Key));
         return findings;
     }
 

@@ -9,6 +9,9 @@ internal sealed record ServerCondition
     /// <summary>Titles that other servers compare, so they must not change.</summary>
     public const string BackupsFailing = "Backups are failing", BackupsOutdated = "Backups are out of date";
 
+    /// <inheritdoc cref="BackupsFailing"/>
+    public const string DataDeleted = "The data files were deleted", RuntimeReplaced = "The .NET runtime was replaced";
+
     const int MaxReasonLength = 400;
 
     /// <summary>Extra time for writing a backup, which matters with a short period.</summary>
@@ -36,6 +39,15 @@ internal sealed record ServerCondition
 
     /// <summary>The evidence that ZooKeeper has run since a move; null if there is none.</summary>
     public string? FormerZooKeeper { get; init; }
+
+    /// <summary>Says what to do about a warning, of which other servers know only the title.</summary>
+    public static string AdviceFor(string title) => title switch
+    {
+        DataDeleted => "A restart loses the journal and the tree there, so first save the data with zab backup FILE. "
+            + "Then restart one server at a time, and let it catch up. A single server needs zab restore FILE.",
+        RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
+        _ => "The console and the server's log have the details.",
+    };
 
     /// <summary>Lists what needs attention. The texts name fixed times, so that they do not move the page.</summary>
     public IEnumerable<ServerWarning> Warnings(DateTimeOffset now)

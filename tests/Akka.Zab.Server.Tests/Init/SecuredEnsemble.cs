@@ -19,6 +19,9 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
 
     public string Hosts => string.Join(',', Ids.Select(id => $"127.0.0.1:{ClientPort + id - 1}"));
 
+    /// <summary>Starts a server's process from its arguments.</summary>
+    public Func<string[], ZabProcess> Launch { get; init; } = ZabProcess.Start;
+
     public ZabProcess this[int id] => _servers[id];
 
     // The quotation mark checks the quoting in env.sh.
@@ -37,7 +40,7 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     /// <summary>Starts a server, and waits until it serves on all ports.</summary>
     public async Task StartAsync(int id)
     {
-        var server = _servers[id] = ZabProcess.Start("server", "--config", PathOf($"server-{id}/zab.conf"));
+        var server = _servers[id] = Launch(["server", "--config", PathOf($"server-{id}/zab.conf")]);
         await server.LineAsync("https://");
         if (!server.Output.Contains("serves after", StringComparison.Ordinal)) await server.LineAsync("serves after");
     }

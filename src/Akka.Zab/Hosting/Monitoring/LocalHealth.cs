@@ -14,6 +14,7 @@ internal sealed class LocalHealth(
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly DateTimeOffset _started = Time.GetUtcNow();
+    private readonly MissingFiles _missing = new(settings, system.Log);
     private volatile IReadOnlyList<PeerEvent> _events = [];
     private volatile Slowness? _slowness;
     private volatile string? _damagedFiles;
@@ -39,6 +40,7 @@ internal sealed class LocalHealth(
         _reading = Task.Run(() =>
         {
             const long Full = 256 << 10;
+            _missing.Check();
             var folder = Path.GetDirectoryName(DatabaseFiles.NamedFile(settings.Journal)) ?? settings.DataFolder;
             var journalDisk = DiskSpace.Of(folder);
             _isDiskFull = journalDisk?.Free < Full;
@@ -98,7 +100,7 @@ internal sealed class LocalHealth(
             RefusedRenewals = [.. ports.Refusals],
             FormerZooKeeper = MigrationAlarm.Of(system).Text,
             DamagedFiles = _damagedFiles,
-        }.Warnings(Time.GetUtcNow()).Concat(_limits);
+        }.Warnings(Time.GetUtcNow()).Concat(_missing.Warnings).Concat(_limits);
     }
 
     private StorageCondition Storage(PeerStatus peer) => new()
