@@ -15,7 +15,7 @@ public class ActorElection(Ensembles ensembles) : Example(ensembles)
             (_started, _stopped) = (started, stopped);
 
             // In the constructor of a ReceiveActor. Leadership is released when this actor stops.
-            var leadership = ZabLeadership.Start(Context, zab, "/leaders/scheduler", Self);
+            var leadership = ZabLeadership.Start(Context, zab, "/leaders/scheduler", Self, id: Environment.MachineName);
 
             Receive<BecomeLeader>(message => StartScheduling(message.FencingToken));
             Receive<LostLeadership>(message => StopScheduling(message.FencingToken));

@@ -44,8 +44,8 @@ internal static class Node
 
     static void Configure(AkkaConfigurationBuilder akka, string host, int port, string servers)
     {
-        akka.WithRemoting(host, port)
-            .WithZabSeedNodes(servers)   // "zab1:4051,zab2:4051,zab3:4051"
+        akka.WithRemoting(host, port)    // "127.0.0.1", 0
+            .WithZabSeedNodes(servers)   // "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053"
             .WithSingleton<Billing>(
                 "billing", Props.Create<Billing>(), new() { LeaseImplementation = new ZabLeaseOption() });
 

@@ -254,7 +254,7 @@ public sealed class LeadershipRestartTests(OneServer server) : MessageTest(serve
         public FailingScheduler(IActorRef zab)
         {
             zab.Tell(new LeaveElection("/leaders/scheduler", Self));
-            zab.Tell(new JoinElection("/leaders/scheduler", Self));
+            zab.Tell(new JoinElection("/leaders/scheduler", Self) { Id = Environment.MachineName });
             Receive<BecomeLeader>(static void (_) => throw new IOException("The test restarts this actor."));
         }
     }

@@ -107,7 +107,7 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
     {
         public Scheduler(IActorRef zab, IActorRef observer)
         {
-            zab.Tell(new JoinElection("/leaders/scheduler", Self));
+            zab.Tell(new JoinElection("/leaders/scheduler", Self) { Id = Environment.MachineName });
 
             Receive<BecomeLeader>(leader => StartScheduling(leader.FencingToken));
             Receive<LostLeadership>(_ => StopScheduling());

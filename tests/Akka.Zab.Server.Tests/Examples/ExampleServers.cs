@@ -98,7 +98,8 @@ internal sealed partial class ExampleServers : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    string Write(string example, int server)
+    /// <summary>Writes a server's settings, and returns the path of the file.</summary>
+    public string Write(string example, int server)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, $"{server}")).FullName;
         // Some examples include others from the same folder.

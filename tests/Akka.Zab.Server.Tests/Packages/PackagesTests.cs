@@ -11,7 +11,7 @@ namespace Akka.Zab.Server.Tests.Packages;
 public sealed class PackagesTests : IDisposable
 {
     const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
-    const string DevSeedNodes = "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053";
+    internal const string DevSeedNodes = "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053";
     const string SeedNodesPage = "src/docs/operate/akka-cluster.md";
 
     static readonly string[] _packages =
@@ -64,7 +64,7 @@ public sealed class PackagesTests : IDisposable
             "tool", "install", "Akka.Zab.Server", "--tool-path", tools, "--add-source", Source);
         AssertNoticesAreComplete(Directory.GetFiles(tools, "zab.deps.json", SearchOption.AllDirectories).Single());
         await using var ensemble = await ServerProcesses.StartWithAsync(
-            Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
+            Path.Combine(tools, "zab"), ReadmeProgram.DevOptions());
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
         var lockFolder = Save("lock", WithServers(SampleTests.Lock, ensemble.Hosts));

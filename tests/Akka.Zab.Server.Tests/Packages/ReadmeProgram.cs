@@ -6,15 +6,22 @@ namespace Akka.Zab.Server.Tests.Packages;
 /// <summary>README's snippets for seed nodes and messages, with only the packages that it names for them.</summary>
 internal static class ReadmeProgram
 {
+    static string Paragraph => File.ReadLines(Path.Combine(Repository.Folder, "README.md"))
+        .Single(line => line.StartsWith("**As [seed nodes]", StringComparison.Ordinal));
+
+    /// <summary>Returns the options with which README starts <c>zab dev</c> for the snippets.</summary>
+    public static string[] DevOptions() =>
+        Assert.Single(Regex.Matches(Paragraph, "`zab dev ([^`]+)`")).Groups[1].Value.Split(' ');
+
     /// <summary>The singleton follows the price. Its first request times out, as if the servers started late.</summary>
     public static string For(string seedNodes)
     {
-        var paragraph = File.ReadLines(Path.Combine(Repository.Folder, "README.md"))
-            .Single(line => line.StartsWith("**As [seed nodes]", StringComparison.Ordinal));
         var akka = typeof(Actor.ActorSystem).Assembly.GetName().Version!.ToString(3);
-        var packages = Regex.Matches(paragraph, @"(?<=`)Akka\.[\w.]+")
+        var packages = Regex.Matches(Paragraph, @"(?<=`)Akka\.[\w.]+")
             .Select(name => $"#:package {name}@{(name.Value.Contains(".Zab.") ? "*" : akka)}");
         var samples = MarkdownPage.Read("README.md").Samples.ToList();
+        var joining = samples.Single(code => code.Contains("WithZabSeedNodes"));
+        Assert.Contains(PackagesTests.DevSeedNodes, joining);
         return $$"""
             #:sdk Microsoft.NET.Sdk.Web
             #:property PublishAot=false
@@ -33,7 +40,7 @@ internal static class ReadmeProgram
             builder.Services.AddAkka("orders", akka =>
             {
                 akka.WithZabClientActor();
-                {{samples.Single(code => code.Contains("WithZabSeedNodes"))}}
+                {{joining}}
             });
             await builder.Build().RunAsync();
 

@@ -9,7 +9,7 @@ using Akka.Zab.Server.Tests.Settings;
 namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>Three servers of a release, which a test replaces while clients write over both protocols.</summary>
-internal sealed class RollingUpgrade(ExampleServers servers, string released, SteadyWriter[] writers)
+internal sealed class RollingUpgrade(ExampleServers servers, ManualUpgrade manual, SteadyWriter[] writers)
 {
     const string Example = "three-servers.conf";
 
@@ -27,7 +27,9 @@ internal sealed class RollingUpgrade(ExampleServers servers, string released, St
             Examples = Path.Combine(sources.Folder, "hocon"),
             Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" },
         };
-        foreach (var id in Ids) servers.StartBuild(Example, id, released);
+        var manual = new ManualUpgrade(servers, Example, sources.Folder);
+        foreach (var id in Ids) await manual.InstallAsync(id, released);
+        foreach (var id in Ids) servers.StartBuild(Example, id, manual.ProgramOf(id));
         foreach (var id in Ids) Assert.Contains(Release.BuiltVersion, await ReportAsync(servers, id));
         await using var holder = await servers.ConnectAsync(_options);
         await using var hold = await new ZabMutex(holder, "/lock").AcquireAsync();
@@ -40,7 +42,7 @@ internal sealed class RollingUpgrade(ExampleServers servers, string released, St
         string[] addresses = [.. Ids.Select(id => $"akka.tcp://zab@127.0.0.1:{servers.AkkaPort(id)}")];
         await using var akka = new SteadyWriter(await ZabClient.ConnectAsync(system, addresses, _options), "akka");
         await using var wire = new SteadyWriter(await servers.ConnectAsync(_options), "wire");
-        var upgrade = new RollingUpgrade(servers, released, [akka, wire]);
+        var upgrade = new RollingUpgrade(servers, manual, [akka, wire]);
 
         await upgrade.WriteAsync();
         await steps(upgrade);
@@ -74,7 +76,15 @@ internal sealed class RollingUpgrade(ExampleServers servers, string released, St
         await WriteAsync();
     }
 
-    public Task RestartReleasedAsync(int id, Func<Task> whileDown) => RestartAsync(id, released, whileDown);
+    /// <summary>Upgrades a server with the manual's script, while clients write.</summary>
+    public async Task FollowManualAsync(int id)
+    {
+        await manual.RunAsync(id, WriteAsync);
+        Assert.Contains(ProgramVersion.Own, await SettledReportAsync(id));
+        await WriteAsync();
+    }
+
+    public Task RestartReleasedAsync(int id, Func<Task> whileDown) => RestartAsync(id, manual.ProgramOf(id), whileDown);
 
     /// <summary>Waits until each client has had more writes acknowledged.</summary>
     public Task WriteAsync() => Task.WhenAll(writers.Select(writer => writer.SomeMoreAsync()));
@@ -87,8 +97,11 @@ internal sealed class RollingUpgrade(ExampleServers servers, string released, St
     async Task<string> RestartAsync(int id, string program, Func<Task> whileDown)
     {
         await servers.ReplaceAsync(Example, id, program, whileDown);
-        return (await Task.WhenAll(Ids.Select(each => ReportAsync(servers, each))))[id - 1];
+        return await SettledReportAsync(id);
     }
+
+    async Task<string> SettledReportAsync(int id) =>
+        (await Task.WhenAll(Ids.Select(each => ReportAsync(servers, each))))[id - 1];
 
     static async Task<string> ReportAsync(ExampleServers servers, int id)
     {

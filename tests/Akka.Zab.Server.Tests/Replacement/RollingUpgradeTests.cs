@@ -23,12 +23,12 @@ public class RollingUpgradeTests
             {
                 // In this order, every quorum after the first step is mixed or new.
                 var (leader, first, last) = await upgrade.RolesAsync();
-                await upgrade.UpgradeAsync(first);
-                await upgrade.UpgradeAsync(leader);
+                await upgrade.FollowManualAsync(first);
+                await upgrade.FollowManualAsync(leader);
                 await upgrade.RestartReleasedAsync(last, upgrade.WriteAsync);
                 await using (var client = await upgrade.ConnectAsync(last))
                     await client.Transaction().CheckAbsent("/mixed").Create("/mixed", []).CommitAsync();
-                await upgrade.UpgradeAsync(last);
+                await upgrade.FollowManualAsync(last);
             });
         }
     }
