@@ -89,10 +89,7 @@ internal sealed class ConnectionIdentity(
         return new ErrorReply(required ? ZabError.SessionClosedRequireAuth : ZabError.AuthFailed);
     }
 
-    /// <summary>
-    /// The client has proved who it is. That counts from now on, and for writes before it in the same run, as with
-    /// ZooKeeper.
-    /// </summary>
+    /// <summary>Applies a successful login to the requests that follow it.</summary>
     private void Recognise(Identities proved)
     {
         if (ReferenceEquals(proved, Who)) return;

@@ -123,9 +123,33 @@ public class SessionActorTests : ActorTest
     }
 
     [Fact]
-    public void A_login_does_not_apply_to_the_requests_before_it_on_a_tracked_connection()
+    public void A_write_is_audited_without_a_login_that_followed_it()
     {
-        var session = ConnectTracked();
+        _settings = _settings with { Audit = new AuditLog(Sys.Log) };
+        var session = Connect();
+        Send(
+            session, new AddAuth("digest", [.. "ann:a"u8]), new Delete("/a"), new Delete("/b"),
+            new AddAuth("digest", [.. "bob:b"u8]));
+        var first = _peer.ExpectMsg<SubmitWrites>().Writes[0];
+
+        EventFilter.Info(contains: "user=ann\toperation=delete\tznode=/a")
+            .ExpectOne(() => session.Tell(Result(first.RequestId, 2, DoneReply.Instance), _replica));
+        EventFilter.Info(contains: "user=ann\toperation=delete\tznode=/b").ExpectOne(() => session.Tell(new Detach()));
+    }
+
+    [Fact]
+    public void Earlier_writes_are_forwarded_before_a_step_of_a_SASL_login()
+    {
+        Send(Connect(), new Delete("/a"), new SaslLogin([]), new Delete("/b"));
+
+        Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
+    }
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public void A_login_does_not_apply_to_the_requests_before_it(bool isTracked)
+    {
+        var session = isTracked ? ConnectTracked() : Connect();
         Send(session, new GetData("/a"), new Delete("/a"), new AddAuth("digest", [.. "a:b"u8]), new Delete("/b"));
 
         Assert.Equal(0, _peer.ExpectMsg<SubmitWrites>().Who!.All.Length);
@@ -335,7 +359,7 @@ public class SessionActorTests : ActorTest
     public void What_a_connection_is_known_by_goes_to_the_replica_before_its_reads_and_with_its_writes()
     {
         var session = Connect();
-        Send(session, new GetData("/a"), new AddAuth("digest", "bob:pw"u8.ToArray()), new Delete("/a"), new WhoAmI());
+        Send(session, new AddAuth("digest", "bob:pw"u8.ToArray()), new GetData("/a"), new Delete("/a"), new WhoAmI());
         var bob = new Identity("digest", "bob:ikIaKsbtGweaHnb/jKn7OHqbunM=");
         Assert.Equal([bob], _replica.ExpectMsg<IdentitiesChanged>().Who.All.ToArray());
         var read = Assert.Single(_replica.ExpectMsg<SubmitReads>().Reads);
@@ -343,7 +367,8 @@ public class SessionActorTests : ActorTest
         Assert.Equal([bob], submitted.Who!.All.ToArray());
         session.Tell(Result(read.RequestId, 5, new ErrorReply(ZabError.NoNode)), _replica);
         session.Tell(Result(submitted.Writes[0].RequestId, 6, DoneReply.Instance), _replica);
-        Assert.Equal([1, 2], Xids());
+        Assert.Equal([1], Xids());
+        Assert.Equal([2], Xids());
         var outputs = _client.ExpectMsg<ClientOutputs>().Outputs;
         Assert.Equal([new Identity("digest", "bob")], Assert.IsType<WhoAmIReply>(outputs[1].Content).Identities);
     }
