@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>Judges the dates and host names of a process's own certificate. Findings lack the final period.</summary>
+/// <summary>Judges the dates, names and usage of a process's certificate. Findings lack the final period.</summary>
 internal static class CertificateRules
 {
     /// <summary>How long before an expiry the warnings begin.</summary>
@@ -28,6 +28,20 @@ internal static class CertificateRules
         ?? (chain.MinBy(static one => one.NotAfter) is { } first && first.NotAfter - now < ExpiryWarning
             ? $"{Certificates.Name(first)} expires in {Days(first.NotAfter - now)}, on {Text(first.NotAfter)}"
             : null);
+
+    /// <summary>Returns why a server cannot start with a certificate's extended key usage; null if it can.</summary>
+    /// <param name="certificate">The server's certificate.</param>
+    /// <param name="asClient">True if the server also presents it as a client certificate.</param>
+    public static string? RefuseUsage(X509Certificate2 certificate, bool asClient)
+    {
+        var name = Certificates.Name(certificate);
+        if (!KeyUsages.Allows(certificate, KeyUsages.Server))
+            return $"{name} cannot be used by a server: its extended key usage lacks serverAuth";
+        if (!asClient || KeyUsages.Allows(certificate, KeyUsages.Client)) return null;
+        return $"{name} is for servers only, and with mutual TLS this process also presents it as a client "
+            + "certificate: its extended key usage lacks clientAuth. Have one issued with both, or set "
+            + $"{TlsSettings.Path}.require-mutual-authentication = off on all members";
+    }
 
     /// <summary>Returns why a new certificate must not replace the current one; null if it may.</summary>
     /// <param name="current">The certificate in use, followed by its chain.</param>

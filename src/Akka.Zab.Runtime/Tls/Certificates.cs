@@ -120,14 +120,8 @@ internal sealed class Certificates
     private void RefuseWrongUse(X509Certificate2 certificate)
     {
         if (!IsForServer && KeyUsages.IsApplication(certificate)) return;
-        if (!KeyUsages.Allows(certificate, KeyUsages.Server))
-            throw new ConfigurationException(
-                $"{Name(certificate)} cannot be used by a server: its extended key usage lacks serverAuth.");
-        if (_asClient && !KeyUsages.Allows(certificate, KeyUsages.Client))
-            throw new ConfigurationException(
-                $"{Name(certificate)} is for servers only, and with mutual TLS this process also presents it as a client certificate: " +
-                "its extended key usage lacks clientAuth. Have one issued with both, or set " +
-                $"{TlsSettings.Path}.require-mutual-authentication = off on all members.");
+        if (CertificateRules.RefuseUsage(certificate, _asClient) is { } why)
+            throw new ConfigurationException($"{why}.");
     }
 
     private void LogExpiry(bool onlyIfSoon)

@@ -10,7 +10,8 @@ namespace Akka.Zab.Server.Configuration;
 
 /// <summary>
 /// Finds the certificates that a server's peers or clients would refuse. Their settings are unknown, so a finding is a
-/// warning, except for an expired certificate with mutual TLS between servers.
+/// warning, except for an expired certificate with mutual TLS between servers, and one with which the server itself
+/// would not start.
 /// </summary>
 internal sealed class CertificateCheck
 {
@@ -30,7 +31,7 @@ internal sealed class CertificateCheck
         found.CheckPorts();
         return check with
         {
-            Problems = [.. check.Problems, .. found._problems],
+            Problems = [.. check.Problems, .. found._problems.Distinct()],
             Warnings = [.. check.Warnings, .. found._warnings.Except(found._problems)],
         };
     }
@@ -59,6 +60,7 @@ internal sealed class CertificateCheck
         var (own, host) = (chain[0], _plan.Address.Host!);
         var hasPeers = _plan.Settings.Members.Count > 1 || _plan.Settings.Join.Count > 0;
         var isFatal = hasPeers && tls is { Mutual: true, SuppressValidation: false } && own.NotAfter < _now;
+        CheckUsage(Remoting, own, tls.Mutual);
         CheckDates(Remoting, chain, isFatal ? _problems : _warnings);
         if (tls.ValidateHostname && !CertificateRules.Matches(own, host)
             && !(tls.MatchResolvedNames && Tls.MatchesResolved(own, host)))
@@ -77,11 +79,18 @@ internal sealed class CertificateCheck
     void CheckForClients(string section, X509Certificate2[]? chain, string listenHost, IEnumerable<string> names)
     {
         if (chain is null) return;
+        CheckUsage(section, chain[0], asClient: false);
         CheckDates(section, chain, _warnings);
         var hosts = TlsOptions.HostsOf(_plan.Settings.Self, listenHost);
         if (hosts.Any(CertificateRules.IsLoopback)) names = names.Concat(["localhost", "127.0.0.1", "::1"]);
         if (hosts.Length > 0 && !hosts.Concat(names).Any(host => CertificateRules.Matches(chain[0], host)))
             WarnOfHost(section, chain[0], hosts);
+    }
+
+    void CheckUsage(string section, X509Certificate2 own, bool asClient)
+    {
+        if (CertificateRules.RefuseUsage(own, asClient) is { } why)
+            _problems.Add(Finding($"{section}.certificate.path", $"{why}."));
     }
 
     void CheckDates(string section, X509Certificate2[] chain, List<string> findings)

@@ -21,6 +21,10 @@ public sealed class CertificateCheckTests
     [InlineData("elsewhere", "akka.zab.admin { port = 1, secure = on }", "^warning .* another host")]
     [InlineData("foreign", "", "^warning .* is not trusted.*CN=Other")]
     [InlineData("foreign", $"{Ssl}.suppress-validation = on", "^$")]
+    [InlineData("server only", "", "^error .*certificate.path: .* lacks clientAuth.*$")]
+    [InlineData("server only", $"{Ssl}.suppress-validation = on", "^error .* lacks clientAuth.*$")]
+    [InlineData("server only", $"{Ssl}.require-mutual-authentication = off", "^$")]
+    [InlineData("client only", "akka.zab.client-port.tls.enabled = on", "^error .* lacks serverAuth.$")]
     public async Task A_certificate_that_others_would_refuse_is_reported(string kind, string more, string expected)
     {
         using var files = new FolderOfFiles();
@@ -29,7 +33,8 @@ public sealed class CertificateCheckTests
         var now = DateTimeOffset.UtcNow;
         var own = issuer.File(issuer.Sign(
             "CN=server", IPAddress.Parse(kind == "elsewhere" ? "127.0.0.2" : "127.0.0.1"),
-            now.AddDays(kind switch { "soon" => 5.5, "expired" => -1, _ => 90 }), []));
+            now.AddDays(kind switch { "soon" => 5.5, "expired" => -1, _ => 90 }),
+            kind switch { "server only" => [Authority.ServerUse], "client only" => [Authority.ClientUse], _ => [] }));
         var authorities = kind.EndsWith("listed", StringComparison.Ordinal) ? issuer.PemFile() : root.PemFile();
         if (kind == "both listed") File.AppendAllText(authorities, $"\n{root.Certificate.ExportCertificatePem()}");
         var file = files.Write("zab.conf", $$"""
