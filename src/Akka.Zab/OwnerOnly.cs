@@ -11,6 +11,8 @@ internal static class OwnerOnly
 
     private const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    private static readonly int EWOULDBLOCK = OperatingSystem.IsLinux() ? 11 : 35;
+
     private static readonly TimeSpan BriefRead = TimeSpan.FromMilliseconds(60);
 
     /// <summary>Durably creates a folder with mode 0700; an existing one keeps its mode.</summary>
@@ -43,6 +45,10 @@ internal static class OwnerOnly
     /// <remarks>On Windows, <see cref="FileShare.None"/> would conflict with programs that copy the folder.</remarks>
     public static FileStream Lock(string path) =>
         Open(path, FileMode.OpenOrCreate, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None);
+
+    /// <summary>True if <see cref="Lock"/> failed because of another holder, and not of the volume.</summary>
+    public static bool IsLockHeld(IOException error) =>
+        OperatingSystem.IsWindows() ? BusyFiles.IsBusy(error) : error.HResult == EWOULDBLOCK;
 
     /// <summary>Replaces a small file atomically. A failure leaves the old content or the new one.</summary>
     /// <param name="path">The file.</param>

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Server.Tests;
@@ -43,6 +44,18 @@ public sealed class DevFoldersTests : IDisposable
         File.WriteAllText(Path.Combine(_folder, "journal.db"), "old");
         using (var folder = DataFolder.Open(_folder)) folder.Clear();
         Assert.Equal([Path.Combine(_folder, "lock")], Directory.GetFileSystemEntries(_folder));
+    }
+
+    [ToolFact("/bin/sh")]
+    public void An_error_of_the_volume_is_not_blamed_on_another_server()
+    {
+        // A loop of links fails with the same type of exception as a read-only volume, which only root can mount.
+        var link = File.CreateSymbolicLink(Path.Combine(_folder, DataFolder.LockFile), DataFolder.LockFile);
+        var cause = Assert.Throws<IOException>(() => File.OpenWrite(link.FullName));
+
+        var refusal = Assert.Throws<ConfigurationException>(() => DataFolder.Open(_folder));
+
+        Assert.EndsWith($"cannot be written to: {cause.Message}", refusal.Message);
     }
 
     [Fact]

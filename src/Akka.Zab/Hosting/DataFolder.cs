@@ -57,15 +57,15 @@ internal sealed class DataFolder : IDisposable
             folder.RefuseForeignFiles();
             return folder;
         }
-        catch (UnauthorizedAccessException e)
-        {
-            throw new ConfigurationException(
-                $"The folder {path} of akka.zab.data-dir cannot be written to: {e.Message}");
-        }
-        catch (IOException)
+        catch (IOException e) when (OwnerOnly.IsLockHeld(e))
         {
             throw new ConfigurationException(
                 $"The folder {path} of akka.zab.data-dir is in use by another server.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException(
+                $"The folder {path} of akka.zab.data-dir cannot be written to: {e.Message}");
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class DataFolder : IDisposable
             {
                 if (File.Exists(file)) File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
             }
-            catch (UnauthorizedAccessException)
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 Dispose();
                 throw;
