@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Cli.Connections;
+using Akka.Zab.ZooKeeper.Connections;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -28,6 +29,8 @@ internal static class WordClient
     // A TLS port does not reject four bytes of plaintext: it waits for the rest of a record.
     static readonly TimeSpan _silence = TimeSpan.FromSeconds(1);
 
+    static readonly ClientTls _tlsProbe = new(authorities: []);
+
     static readonly WordAnswer _closed = new(null, "it closed the connection without an answer; it may be at its connection limit, or this is no client port");
 
     /// <summary>How long a command waits for the answer to a word.</summary>
@@ -48,8 +51,7 @@ internal static class WordClient
         if ((tls is not null || asked.IsCompleted) && await asked != _closed) return await asked;
 
         using var probe = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var other = AskOnceAsync(
-            server, word, tls is null ? new ClientTls(authorities: []) : null, timeout + _silence, probe.Token);
+        var other = AskOnceAsync(server, word, tls is null ? _tlsProbe : null, timeout + _silence, probe.Token);
         var answer = await asked;
         if (answer.Text is not null) await probe.CancelAsync();
         return answer.Text is not null || await other is { Text: null, IsTlsFailure: false } ? answer
@@ -101,6 +103,8 @@ internal static class WordClient
         var failure = _closed;
         var options = tls.CreateOptions();
         options.TargetHost ??= host;
+        // A plain port that was merely slow must not log the probe as a misconfigured client.
+        if (tls == _tlsProbe) options.ApplicationProtocols = [new(ConnectionHandshake.TlsProbeProtocol.ToArray())];
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
             errors = TrustAnchors.Apply(chain, errors);

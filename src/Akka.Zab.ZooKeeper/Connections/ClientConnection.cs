@@ -60,7 +60,7 @@ internal sealed class ClientConnection : IClientSink
         (_input, Remote, _registry, _certificate) = (transport.Input, remote, registry, certificate);
         budget ??= new OutstandingBudget(long.MaxValue);
         _state = new ConnectionState(OnClosed, fault => onFault(this, fault));
-        _handshake = new ConnectionHandshake(transport, limits, words);
+        _handshake = new ConnectionHandshake(transport, limits, words, why => OnRefused?.Invoke(why));
         _requests = new RequestReader(limits);
         _largeRequests = new LargeRequestGate(_state, budget, limits.StallTimeout);
         _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
@@ -75,7 +75,7 @@ internal sealed class ClientConnection : IClientSink
     /// <summary>Whether the connection uses TLS.</summary>
     public bool IsSecure { get; init; }
 
-    /// <summary>Receives what a limit did to the client, as the predicate of a sentence.</summary>
+    /// <summary>Receives why the client was refused or limited, as the predicate of a sentence.</summary>
     public Action<string>? OnRefused { get; init; }
 
     /// <summary>The session's id; 0 until the session is attached.</summary>

@@ -8,9 +8,15 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>Handles a connection's first message, which is either a four-letter word or a connect request.</summary>
-internal sealed class ConnectionHandshake(IDuplexPipe transport, ConnectionLimits limits, AnswerWord words)
+internal sealed class ConnectionHandshake(
+    IDuplexPipe transport, ConnectionLimits limits, AnswerWord words, Action<string> onRefused)
 {
     ConnectRequest? _request;
+
+    /// <summary>The ALPN name of a handshake that only tests whether a port uses TLS, and is not logged.</summary>
+    public static ReadOnlySpan<byte> TlsProbeProtocol => "zab-probe"u8;
+
+    static ReadOnlySpan<byte> TlsHandshakeRecord => [0x16, 0x03];
 
     /// <summary>
     /// Reads the connect request. Returns null if the connection should close: it sent a four-letter word, which is answered
@@ -34,6 +40,14 @@ internal sealed class ConnectionHandshake(IDuplexPipe transport, ConnectionLimit
                     await SendAsync(Encoding.UTF8.GetBytes(await answer.ConfigureAwait(false))).ConfigureAwait(false);
                     return null;
                 }
+            }
+            else if (transport is not TlsTransport && rest.FirstSpan.StartsWith(TlsHandshakeRecord))
+            {
+                if (rest.FirstSpan.IndexOf(TlsProbeProtocol) >= 0) return null;
+                onRefused(
+                    "is refused: it uses TLS, and this port does not. Connect it to the port of "
+                    + "akka.zab.client-port.tls, or turn TLS off in the client");
+                return null;
             }
             else if (TryDecode(ref rest, out _request))
             {
