@@ -57,6 +57,15 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
         Assert.Equal(3, await zab.ExitAsync());
     }
 
+    [ToolFact(Linux)]
+    public async Task A_lowered_session_timeout_is_reported_and_the_program_still_runs()
+    {
+        await using var zab = Lock("read line; exit 7", "--session-timeout", "7200");
+        await zab.LineAsync("lowered the session timeout from 7200 s to 3600 s");
+        zab.Type("done\n");
+        Assert.Equal(7, await zab.ExitAsync());
+    }
+
     /// <summary>The three cases run side by side, because each waits for a session to expire.</summary>
     [ToolFact(Linux)]
     public Task The_processes_are_gone_before_the_session_expires() => Task.WhenAll(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Locks;
 
@@ -38,7 +39,7 @@ internal sealed class LockCommand
     readonly Option<double?> _sessionTimeout = Seconds(
         "--session-timeout",
         "Session timeout to request. If no server is reachable, the program gets SIGTERM within half of it, "
-        + "and SIGKILL a quarter of it later. Default: 10.",
+        + "and SIGKILL a quarter of it later. A warning says if the servers lower it. Default: 10.",
         0.001, MaxSeconds);
 
     public static Command Create()
@@ -106,12 +107,24 @@ internal sealed class LockCommand
 
         async Task HoldAsync(ZabClient client)
         {
+            await WarnIfLoweredAsync(options.SessionTimeout, client.Hub.Lease.SessionTimeout);
             var hold = await AcquireAsync(client);
             signals.EndWaiting();
             outcome = await Task.Factory.StartNew(() => run.Run(client.Hub.Lease, hold, signals), TaskCreationOptions.LongRunning);
             // A failed release must not replace the outcome; closing the session releases the lock too.
             if (hold.IsHeld) await hold.DisposeAsync().AsTask().WaitAsync(_releaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    static async Task WarnIfLoweredAsync(TimeSpan requested, TimeSpan granted)
+    {
+        // The protocol has whole milliseconds, and the lease rounds down.
+        if (Math.Round(granted.TotalMilliseconds) >= Math.Floor(requested.TotalMilliseconds)) return;
+        var warning = $"zab: warning: The servers lowered the session timeout from {requested.TotalSeconds:0.###} s to "
+            + $"{granted.TotalSeconds:0.###} s, so a shorter outage stops the program. "
+            + "Raise their akka.zab.session-timeout.max, or lower --session-timeout.";
+        await Task.Run(() => Console.Error.WriteLine(warning)).WaitAsync(StopSignal.OutputTimeout)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     static Option<double?> Seconds(string name, string description, double min, double max) => new(name)
