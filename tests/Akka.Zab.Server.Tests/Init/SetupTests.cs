@@ -44,6 +44,14 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
+    public void Git_ignores_the_whole_set_up()
+    {
+        Write(Plan("a"));
+
+        Assert.Equal(["*"], File.ReadAllLines(Path.Combine(_files.Folder, ".gitignore")));
+    }
+
+    [Fact]
     public void An_earlier_set_up_is_never_replaced()
     {
         Write(Plan("a"));
