@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Cancels a token when the process is asked to stop: by Ctrl-C, SIGTERM, SIGQUIT, or optionally the end of standard input. Forces
-/// the process to exit after <see cref="ShutdownTimeout"/>.
+/// the process to exit after <see cref="ExitTimeout"/>.
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
@@ -22,6 +22,9 @@ internal sealed class StopSignal : IDisposable
 
     public StopSignal()
         => _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM), Register(PosixSignal.SIGQUIT)];
+
+    /// <summary>The longest time from the request to the exit.</summary>
+    public TimeSpan ExitTimeout { get; init; } = ShutdownTimeout;
 
     public CancellationToken Token => _stop.Token;
 
@@ -75,7 +78,7 @@ internal sealed class StopSignal : IDisposable
     void Request(string reason)
     {
         if (Reason.Length == 0) Reason = reason;
-        _end.Change(ShutdownTimeout - OutputTimeout, Timeout.InfiniteTimeSpan);
+        _end.Change(ExitTimeout - OutputTimeout, Timeout.InfiniteTimeSpan);
         _stop.Cancel();
     }
 

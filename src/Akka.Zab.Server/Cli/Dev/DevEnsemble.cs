@@ -11,7 +11,10 @@ namespace Akka.Zab.Server.Cli.Dev;
 /// <summary>Starts the servers of a development ensemble, reports its state, and restarts servers that exit.</summary>
 internal sealed class DevEnsemble(DevOptions options)
 {
-    static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(5);
+    // A server limits its own shutdown, so only a hung one is killed. This process must live long enough to do that.
+    static readonly TimeSpan _stopTimeout = StopSignal.ShutdownTimeout;
+    static readonly TimeSpan _exitTimeout = _stopTimeout + TimeSpan.FromSeconds(3);
+
     static readonly TimeSpan _statusTimeout = TimeSpan.FromMilliseconds(500);
     static readonly TimeSpan _shortInterval = TimeSpan.FromMilliseconds(25);
     static readonly TimeSpan _steadyInterval = TimeSpan.FromSeconds(1);
@@ -25,7 +28,7 @@ internal sealed class DevEnsemble(DevOptions options)
 
     public async Task<int> RunAsync()
     {
-        using var signal = new StopSignal();
+        using var signal = new StopSignal { ExitTimeout = _exitTimeout };
         if (options.UntilInputEnds) signal.WatchStandardInput();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(signal.Token);
         foreach (var id in options.Ids)
