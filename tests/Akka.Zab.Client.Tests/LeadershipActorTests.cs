@@ -53,7 +53,9 @@ public class LeadershipActorTests : ClientTestKit
         var create = Next<Create>();
         leadership.Tell(Resign.Instance);
         await leadership.Ask<ActorIdentity>(new Identify(null));
-        Release(Created(create, 7));
+        var node = Created(create, 7);
+        List(node);
+        Release(node);
         leadership.Tell(StandAgain.Instance);
         Win(8);
     }
@@ -109,6 +111,8 @@ public class LeadershipActorTests : ClientTestKit
     {
         await StartAsync();
         Created(Next<Create>(), 7);
+        // A listing that was sent behind the create is repeated if it lacks the node.
+        List();
         List();
         Answer(Next<Delete>(), DoneReply.Instance);
         Answer(Next<Exists>(), new ErrorReply(ZabError.NoNode));

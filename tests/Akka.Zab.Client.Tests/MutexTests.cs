@@ -14,10 +14,10 @@ public class MutexTests : ClientTestKit
         var time = new FakeTimeProvider();
         var client = await Connect(new ZabClientOptions { Time = time });
         var acquiring = new ZabMutex(client, "/m").AcquireAsync();
-        var joining = Receive(1);
+        var joining = Receive(2);
         var mine = Assert.IsType<Create>(joining[0].Operation).Path + "0000000002";
-        Answer(joining, new CreatedReply(mine, default));
-        Answer(Receive(1), new ChildrenReply([.. Before, mine["/m/".Length..]], default));
+        Answer(joining[..1], new CreatedReply(mine, default));
+        Answer(joining[1..], new ChildrenReply([.. Before, mine["/m/".Length..]], default));
         var waiting = Receive(1);
         Assert.IsType<GetData>(waiting[0].Operation);
         time.Advance(TimeSpan.FromSeconds(3.3)); // of the 3⅓ s that its session lease lasts
@@ -37,10 +37,10 @@ public class MutexTests : ClientTestKit
     {
         var client = await Connect();
         var acquiring = new ZabMutex(client, "/m").AcquireAsync();
-        var joining = Receive(1);
+        var joining = Receive(2);
         var mine = Assert.IsType<Create>(joining[0].Operation).Path + "0000000002";
-        Answer(joining, new CreatedReply(mine, default));
-        Assert.IsType<GetChildren>(Sent().Operation);
+        Answer(joining[..1], new CreatedReply(mine, default));
+        Assert.IsType<GetChildren>(joining[1].Operation);
         var (read, write) = (client.GetChildrenAsync("/m"), client.CreateAsync("/m/other", []));
         Receive(2);
 

@@ -8,6 +8,8 @@ public class SharedLockTests : ClientTestKit
 {
     private const string Line = "/s/";
 
+    private List<NumberedRequest>? _earlyListing;
+
     [Fact]
     public async Task Who_was_let_through_to_write_and_did_not_hear_of_it_does_not_wait_for_readers_that_wait_for_him()
     {
@@ -76,16 +78,17 @@ public class SharedLockTests : ClientTestKit
 
     private string Join(int place)
     {
-        var joining = Receive(1);
+        var joining = Receive(2);
+        _earlyListing = joining[1..];
         var create = Assert.IsType<Create>(joining[0].Operation);
         var path = $"{create.Path}{place:D10}";
-        Answer(joining, new CreatedReply(path, new Stat { CreatedZxid = 3 }));
+        Answer(joining[..1], new CreatedReply(path, new Stat { CreatedZxid = 3 }));
         return path[Line.Length..];
     }
 
     private void Look(params string[] line)
     {
-        var looking = Receive(1);
+        var looking = Interlocked.Exchange(ref _earlyListing, null) ?? Receive(1);
         Assert.IsType<GetChildren>(looking[0].Operation);
         Answer(looking, new ChildrenReply([.. line], new Stat { ChildrenZxid = 3 }));
     }
