@@ -44,7 +44,8 @@ internal sealed record ServerCondition
     public static string AdviceFor(string title) => title switch
     {
         DataDeleted => "A restart loses the journal and the tree there, so first save the data with zab backup FILE. "
-            + "Then restart one server at a time, and let it catch up. A single server needs zab restore FILE.",
+            + "In an ensemble, then restart one server at a time, and let it catch up. With a single server, stop all "
+            + "writers before the backup. Then stop the server, run zab restore FILE --config SETTINGS, and start it.",
         RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
         _ => "The console and the server's log have the details.",
     };

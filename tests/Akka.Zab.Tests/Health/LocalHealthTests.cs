@@ -40,6 +40,26 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
     }
 
     [Fact]
+    public void A_deleted_journal_stays_a_warning_when_another_takes_its_name()
+    {
+        var folder = Directory.CreateTempSubdirectory("zab-");
+        var journal = Path.Combine(folder.FullName, DataFolder.JournalName);
+        File.WriteAllBytes(journal, []);
+        var config = Hosting.CrashImage.ConfigOf(folder.FullName).WithFallback(ZabSettings.Reference);
+        var missing = new MissingFiles(ZabSettings.Read(config), Event.NoLogger.Instance);
+        missing.Check();
+        Assert.Empty(missing.Warnings);
+
+        File.Delete(journal);
+        missing.Check();
+        File.WriteAllBytes(journal, []);
+        missing.Check();
+
+        folder.Delete(recursive: true);
+        Assert.Equal(ServerCondition.DataDeleted, Assert.Single(missing.Warnings).Title);
+    }
+
+    [Fact]
     public void A_pause_of_the_process_is_not_blamed_on_the_journal()
     {
         var (time, wait) = (new FakeTimeProvider(), TimeSpan.FromSeconds(5));

@@ -20,7 +20,7 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
         .Where(static file =>
             Path.GetFileName(file) is "Microsoft.NETCore.App.deps.json" or "Microsoft.AspNetCore.App.deps.json");
 
-    /// <summary>The result of the last check.</summary>
+    /// <summary>What the checks have found.</summary>
     public IReadOnlyList<ServerWarning> Warnings => _warnings;
 
     /// <summary>Looks for the files, and logs each new warning. One caller at a time.</summary>
@@ -31,8 +31,12 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
             .. Find(_databases, ServerCondition.DataDeleted, isUrgent: true),
             .. Find(RuntimeManifests, ServerCondition.RuntimeReplaced, isUrgent: false),
         ];
-        foreach (var (title, detail, _) in found.Except(_warnings)) log.Warning("{0}. {1}", title, detail);
-        _warnings = found;
+        // Warnings stay, because a new file of the same name is not the one that the server has open.
+        foreach (var warning in found.ExceptBy(_warnings.Select(static one => one.Title), static one => one.Title))
+        {
+            log.Warning("{0}. {1}", warning.Title, warning.Detail);
+            _warnings = [.. _warnings, warning];
+        }
     }
 
     private static string[] Existing(StoreSettings store, string inDataFolder) =>
