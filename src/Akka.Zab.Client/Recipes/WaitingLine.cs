@@ -63,8 +63,8 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         {
             while (true)
             {
-                var (outcome, listing) = await WaitAsync(cache, mine.WaitNode, marker is not null, sortKey, deadline, early)
-                    .ConfigureAwait(false);
+                var (outcome, listing) = await WaitAsync(
+                    cache, mine.WaitNode, marker is not null, sortKey, deadline, early).ConfigureAwait(false);
                 if (outcome == Outcome.Turn) return mine with { Listing = listing };
                 var replaced = mine.WaitNode;
                 if (outcome == Outcome.SortedWrong)

@@ -28,8 +28,8 @@ internal static class CommandLineParser
             var options = arguments.TakeWhile(argument => argument != "--").ToArray();
             arguments = [.. options.SelectMany(option => option is "-sp" or "-ps" ? ["-s", "-p"] : new[] { option }), .. arguments[options.Length..]];
         }
-        if (arguments is ["create" or "set" or "lock" or "get" or "ls" or "stat" or "watch" or "delete" or "history" or "diff" or "undo" or "acl" or "quota", ..]
-            or ["locks", ..])
+        if (arguments is ["create" or "set" or "lock" or "get" or "ls" or "stat" or "watch" or "delete"
+            or "history" or "diff" or "undo" or "acl" or "quota" or "locks", ..])
         {
             // "/h" and "/?" are znodes here.
             var help = root.Options.OfType<HelpOption>().Single();

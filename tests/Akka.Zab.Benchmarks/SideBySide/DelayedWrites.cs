@@ -2,7 +2,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Writes, reads and lock hand-offs with a delay between the servers, and a lock with one to its client.</summary>
+/// <summary>Writes, reads and locks with a delay between the servers, or to the client.</summary>
 internal static class DelayedWrites
 {
     public static IReadOnlyList<Case> Cases { get; } =
