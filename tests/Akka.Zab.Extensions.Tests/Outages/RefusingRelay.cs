@@ -10,11 +10,21 @@ internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRel
 {
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile OpCode[] _operations = [];
+    private int _left = 1;
 
     public Task Refused => _refused.Task;
 
     /// <summary>Fails the next request of one of these kinds.</summary>
     public void Refuse(params OpCode[] operations) => _operations = operations;
+
+    /// <summary>
+    /// Fails the listing on which a lock at a new path depends. Two optional ones precede it, behind its creates.
+    /// </summary>
+    public void RefuseListingOfLock()
+    {
+        _left = error == ZabError.SessionExpired ? 1 : 3;
+        Refuse(OpCode.GetChildren, OpCode.GetChildren2);
+    }
 
     protected override (Filter Request, Filter Reply) Open(long session)
     {
@@ -24,7 +34,9 @@ internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRel
         byte[]? Request(byte[] frame)
         {
             var (xid, operation) = (IntAt(frame, 0), (OpCode)IntAt(frame, 4));
-            if (!_operations.Contains(operation) || !_refused.TrySetResult()) return isExpired ? null : frame;
+            var left = _operations.Contains(operation) ? Interlocked.Decrement(ref _left) : -1;
+            if (left < 0) return isExpired ? null : frame;
+            if (left == 0) _refused.SetResult();
             if (error == ZabError.SessionExpired)
             {
                 isExpired = true;

@@ -18,7 +18,6 @@ namespace Akka.Zab.Extensions.Tests.Outages;
 /// <summary>The rows of <see cref="RetryTableTests"/>. Each returns when its API has passed the refusal.</summary>
 internal sealed class RetryCase(OneServer server, RefusingRelay relay, string chroot) : IAsyncDisposable
 {
-    private static readonly OpCode[] Listings = [OpCode.GetChildren, OpCode.GetChildren2];
     private static readonly OpCode[] Creates = [OpCode.Create, OpCode.Create2];
 
     private readonly ZabSessions _sessions = new(token => ZabClient.ConnectAsync(relay.Address + chroot, null, token));
@@ -60,7 +59,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     public async Task LeaderServiceAsync()
     {
-        relay.Refuse(Listings);
+        relay.RefuseListingOfLock();
         var builder = OneServer.Builder();
         builder.Services.AddSingleton(this).AddZabClient(Address);
         builder.Services.AddLeaderService<Leader>("/x");
@@ -86,7 +85,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     public async Task DiscoveryAsync()
     {
-        relay.Refuse(Listings);
+        relay.Refuse(OpCode.GetChildren, OpCode.GetChildren2);
         var config = ConfigurationFactory.ParseString($"path = /x, connect-string = \"{Address}\"");
         var discovery = new ZabServiceDiscovery((ExtendedActorSystem)server.System, config);
         await discovery.Lookup(new Lookup("a"), OneServer.Patience);
@@ -113,7 +112,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     private Task LeadAsync(ZabElection election)
     {
-        relay.Refuse(Listings);
+        relay.RefuseListingOfLock();
         return UntilWorkingAsync(token => election.RunWhileLeadingAsync((_, stop) => WorkAsync(stop), token));
     }
 
@@ -140,7 +139,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     private Task ClaimAsync(Action<IActorRef> start)
     {
-        relay.Refuse(Listings);
+        relay.RefuseListingOfLock();
         _actors.Add(server.System.ActorOf(Props.Create(() => new Owner(_working))));
         start(_actors[^1]);
         return _working.Task;
