@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Routing;
 
 namespace Akka.Zab.Client.Tests;
@@ -31,5 +32,20 @@ public sealed class OutboxTests() : ActorTest("""
 
         // Messages queue behind a backlog, until that is delivered.
         AwaitCondition(() => whenStopped == Outbox.Tell(actor, "reply", null) is not null);
+    }
+
+    /// <summary>A top-level actor can run, and get replies, before its guardian has replaced its first cell.</summary>
+    [Fact]
+    public void A_running_actor_needs_no_outbox_while_its_guardian_is_paused()
+    {
+        var actor = (RepointableActorRef)Sys.ActorOf(Props.Empty);
+        AwaitCondition(() => actor.IsStarted);
+        var unstarted = new UnstartedCell((ActorSystemImpl)Sys, actor, Props.Empty, actor.Parent);
+        actor.SwapUnderlying(unstarted);
+
+        var outbox = Outbox.Tell(actor, "reply", null);
+
+        unstarted.ReplaceWith(actor.Lookup);
+        Assert.Null(outbox);
     }
 }

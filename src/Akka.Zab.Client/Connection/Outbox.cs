@@ -51,7 +51,10 @@ internal sealed class Outbox
             if (Stopwatch.GetElapsedTime(start) > MaxFlushTime) return;
     }
 
-    private static bool MayBlock(ActorRefWithCell actor) => actor.Underlying switch
+    // A top-level actor starts to run before its cell becomes the underlying one.
+    private static ICell CellOf(ActorRefWithCell actor) => (actor as RepointableActorRef)?.Lookup ?? actor.Underlying;
+
+    private static bool MayBlock(ActorRefWithCell actor) => CellOf(actor) switch
     {
         // A router tells its routees on the sender's thread, also after it has stopped and dropped its Props.
         var cell when cell.GetType().Namespace == typeof(Router).Namespace => true,
