@@ -71,7 +71,9 @@ public sealed class HttpPortTests : IDisposable
 
     static string[] Loaded(ZabProcess zab)
     {
-        var maps = File.ReadAllText($"/proc/{zab.Id}/maps");
-        return [.. _httpAssemblies.Where(file => maps.Contains($"/{file}", StringComparison.Ordinal))];
+        // All of the runtime's assemblies are mapped, but only a loaded one has a descriptor.
+        var open = Directory.GetFileSystemEntries($"/proc/{zab.Id}/fd")
+            .Select(descriptor => Path.GetFileName(new FileInfo(descriptor).LinkTarget)).ToHashSet();
+        return [.. _httpAssemblies.Where(open.Contains)];
     }
 }
