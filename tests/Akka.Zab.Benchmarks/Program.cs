@@ -12,6 +12,7 @@ const string usage = """
     usage: zab-benchmarks MODE ...
       side-by-side [ROUNDS] [SECS] [ROW...]      compare with Apache ZooKeeper; see the script side-by-side
       table FILE...                              print the table from the samples of earlier side-by-side runs
+      readme-table FILE...                       print README's table from those samples
       chart FILE...                              print the headline rows of those samples as an SVG chart
       silent-leader [SYSTEM[=FAULTS]...]         the time without writes after the leader freezes or is cut off:
                                                  zab=20, etcd=20, zookeeper=4; needs root
@@ -97,19 +98,27 @@ static async Task<int> RunAsync(string[] args)
             return passed ? 0 : 1;
         case ["side-by-side", .. var rest]:
             var rows = SideBySideRun.Select(rest.Length > 2 ? rest[2..] : []);
-            var file = Setting("SAMPLES", Path.GetFullPath("side-by-side.tsv"));
+            var measured = new Samples(Setting("SAMPLES", Path.GetFullPath("side-by-side.tsv")));
             await InFolderAsync(work => SideBySideRun.RunAsync(
                 new Settings(Number(rest, 0, 3), Number(rest, 1, 3), rows),
                 work,
-                file,
+                measured,
                 $"tests/Akka.Zab.Benchmarks/side-by-side {string.Join(' ', rest)}".TrimEnd()));
+            if (rest.Contains(ReadmeTable.Group) && measured.Releases.Count > 0)
+            {
+                Console.WriteLine();
+                ReadmeTable.Print(measured);
+            }
+
             return 0;
-        case ["table" or "chart", .. var files] when files.Length > 0:
+        case ["table" or "readme-table" or "chart", .. var files] when files.Length > 0:
             var samples = new Samples(null);
             foreach (var one in files)
                 samples.Read(one);
             if (args[0] == "chart")
                 Console.WriteLine(Chart.Draw(samples));
+            else if (args[0] == "readme-table")
+                ReadmeTable.Print(samples);
             else
                 Table.Print(samples, $"`tests/Akka.Zab.Benchmarks/side-by-side table {string.Join(' ', files)}`");
             return 0;

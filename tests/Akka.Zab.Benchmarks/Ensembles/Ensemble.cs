@@ -175,6 +175,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
                 .AsSpan(what.Length + 1).Trim().TrimEnd("kB").Trim(),
             CultureInfo.InvariantCulture);
 
+    /// <summary>The servers' mean of such a statistic, in MiB.</summary>
+    public double MeanMebibytes(string what) => Shape.Ids.Average(id => Memory(id, what)) / (1 << 20);
+
     /// <summary>A server's user and system CPU time.</summary>
     public TimeSpan Cpu(int id) => ProcessorClock.Read(ProcessOf(id));
 

@@ -11,7 +11,9 @@ namespace Akka.Zab.Benchmarks.Failures;
 internal sealed record SilentFault(bool IsCut, double GapMs, int Disconnects);
 
 /// <summary>Silences the leader of a running ensemble, and measures its replacement.</summary>
-internal sealed class SilentLeader(Ensemble ensemble, ServerNetwork network)
+/// <param name="ensemble">The servers.</param>
+/// <param name="network">Their network; null on loopback, where a leader can only be frozen.</param>
+internal sealed class SilentLeader(Ensemble ensemble, ServerNetwork? network)
 {
     /// <summary>True to resume or reconnect the old leader; false to kill and restart it.</summary>
     public static readonly bool Resumes = Settings.Number("RESUME", 0) != 0;
@@ -46,7 +48,7 @@ internal sealed class SilentLeader(Ensemble ensemble, ServerNetwork network)
         // The random part spans a whole heartbeat interval, because a new ensemble is always at the same point of it.
         await Task.Delay(random.Next(100, 400));
         if (isCut)
-            await network.IsolateAsync(leader);
+            await network!.IsolateAsync(leader);
         else
             await SignalAsync(leader, "STOP");
     }
@@ -56,7 +58,7 @@ internal sealed class SilentLeader(Ensemble ensemble, ServerNetwork network)
         if (!Resumes)
             ensemble.Kill(leader);
         if (isCut)
-            await network.HealAllAsync();
+            await network!.HealAllAsync();
         else if (Resumes)
             await SignalAsync(leader, "CONT");
         if (!Resumes)

@@ -66,12 +66,15 @@ internal sealed class FleetRows(Part part, string prefix, string title)
     }
 
     /// <summary>Measures ensembles that are started.</summary>
-    public Task RunAsync(IReadOnlyList<Bench> benches, Settings settings) =>
-        new Turns(benches, settings).EachAsync(prefix, async (bench, turn) =>
+    public Task RunAsync(IReadOnlyList<Bench> benches, Settings settings)
+    {
+        // A turn with TLS takes minutes.
+        var turns = part == Part.FleetTls ? 1 : settings.Turns;
+        return new Turns(benches, settings with { Turns = turns }).EachAsync(prefix, async (bench, turn) =>
         {
             try
             {
-                await TakeTurnAsync(bench, isLast: turn == settings.Turns);
+                await TakeTurnAsync(bench, isLast: turn == turns);
             }
             catch
             {
@@ -80,15 +83,15 @@ internal sealed class FleetRows(Part part, string prefix, string title)
                 throw;
             }
         });
+    }
 
     /// <summary>Takes one turn. Only the last one kills the leader, since a restarted server would be cold.</summary>
     private async Task TakeTurnAsync(Bench bench, bool isLast)
     {
         using var fleet = new Fleet(bench, Sessions(bench));
         bench.Add($"{prefix}-join", await Bystander.DuringAsync(bench, fleet.JoinAsync));
-        Add(bench, "resident", bench.Ensemble.Shape.Ids.Average(id => Resident(bench, id)) / (1 << 20));
-        var anonymous = bench.Ensemble.Shape.Ids.Average(id => bench.Ensemble.Memory(id, "RssAnon"));
-        Add(bench, "anonymous", anonymous / (1 << 20));
+        Add(bench, "resident", bench.Ensemble.MeanMebibytes("VmRSS"));
+        Add(bench, "anonymous", bench.Ensemble.MeanMebibytes("RssAnon"));
         for (var i = 0; i < Repeats && Wants(bench, "fan"); i++)
             bench.Add($"{prefix}-fan", await fleet.RunAsync("fan"));
         for (var i = 0; i < Repeats && Wants(bench, "lists"); i++)

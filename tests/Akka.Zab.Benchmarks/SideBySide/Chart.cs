@@ -14,6 +14,7 @@ internal static class Chart
     private static readonly (string Key, string Label)[] SlowDisks =
     [
         ("disk-1ms-follower", "Simulated 1 ms disk: one writer at a follower"),
+        ("disk-1ms-16", "Simulated 1 ms disk: 16 writers"),
         ("disk-1ms-256", "Simulated 1 ms disk: 256 writers"),
         ("disk-1ms-4k", "Simulated 1 ms disk: sets of 4 KB"),
         ("disk-1ms-hand-offs", "Simulated 1 ms disk: lock hand-offs"),
@@ -26,6 +27,7 @@ internal static class Chart
         ("fleet-join-ms", "Fleet: time to connect"),
         ("fleet-tls-join-ms", "Fleet: time to connect with TLS"),
         ("fleet-resident", "Fleet: resident memory"),
+        ("fleet-tls-resident", "Fleet: resident memory with TLS"),
         ("fleet-fan-ms", "Fleet: a change reaches every session"),
         ("fleet-herd-max", "Fleet: slowest write during a herd"),
         ("fleet-kill-ms", "Fleet: recovery from a leader kill"),
@@ -45,7 +47,8 @@ internal static class Chart
         ("max-million", "Slowest write with a million znodes"),
         ("gap", "Failover after a leader kill"),
         ("resident", "Memory with a million znodes"),
-        ("idle", "CPU time while idle"),
+        ("idle-90s-cpu", "CPU time, idle for 90 seconds"),
+        ("idle-10min-cpu", "CPU time, idle for ten minutes"),
     ];
 
     private static readonly (string Key, string Label)[][] Sections = [Fleet, SlowDisks, Others];
@@ -56,10 +59,10 @@ internal static class Chart
         var bars = (
             from section in Sections.Index()
             from headline in section.Item
-            let advantage = Advantage(samples, headline.Key)
+            let advantage = samples.Advantage(headline.Key)
             where double.IsNormal(advantage)
             orderby section.Index, advantage descending
-            select (headline.Label, Log: Math.Log(advantage))).ToArray();
+            select (headline.Label, Mark: samples.Mark(headline.Key), Log: Math.Log(advantage))).ToArray();
         if (bars.Length == 0)
         {
             var keys = string.Join(", ", Sections.SelectMany(static rows => rows).Select(static row => row.Key));
@@ -67,8 +70,9 @@ internal static class Chart
         }
 
         var (low, high) = (Math.Min(bars.Min(bar => bar.Log), -0.5), Math.Max(bars.Max(bar => bar.Log), 0.5));
-        var (axis, height) = (X(0), Top + (bars.Length * RowHeight) + Margin);
-        var title = $"{Table.Ours} against {string.Join(" and ", samples.Releases.DefaultIfEmpty(Table.ZooKeeper))}";
+        var hasLegend = bars.Any(static bar => bar.Mark != "");
+        var (axis, height) = (X(0), Top + ((bars.Length + (hasLegend ? 1 : 0)) * RowHeight) + Margin);
+        var title = $"{Table.Ours} against {samples.ZooKeeperName}";
         var svg = Element(
             "svg", ("width", Width), ("height", height), ("viewBox", $"0 0 {Width} {height}"), ("role", "img"),
             ("font-family", "sans-serif"), ("font-size", 13));
@@ -78,27 +82,22 @@ internal static class Chart
             Text(Margin, 26, "start", Ink, $"{title}: ratios of medians, on a logarithmic scale"),
             Text(axis - 8, Top - 12, "end", Worse, "worse"),
             Text(axis + 8, Top - 12, "start", Better, "better"));
-        foreach (var (index, (label, log)) in bars.Index())
+        foreach (var (index, (label, mark, log)) in bars.Index())
         {
             var (y, end) = (Top + (index * RowHeight), X(log));
             var (colour, anchor, gap) = log >= 0 ? (Better, "start", 6) : (Worse, "end", -6);
             svg.Add(
-                Text(Margin, y + 13, "start", Ink, label),
+                Text(Margin, y + 13, "start", Ink, label + mark),
                 Rectangle(Math.Min(axis, end), y, Math.Abs(end - axis), BarHeight, colour),
                 Text(end + gap, y + 13, anchor, colour, FormattableString.Invariant($"{Math.Exp(Math.Abs(log)):f1}×")));
         }
 
         svg.Add(Rectangle(axis, Top - 5, 1, bars.Length * RowHeight, Ink));
+        if (hasLegend)
+            svg.Add(Text(Margin, height - Margin, "start", Ink, Samples.Legend));
         return svg;
 
         int X(double log) => (int)double.Lerp(BarsStart, BarsEnd, (log - low) / (high - low));
-    }
-
-    /// <summary>The ratio of the medians, above 1 where Akka.Zab is better; NaN if a system has no samples.</summary>
-    private static double Advantage(Samples samples, string key)
-    {
-        var ratio = Samples.Ratio(samples.Of(Table.Ours, key), samples.Of(Table.ZooKeeper, key));
-        return Row.All.Single(row => row.Key == key).HigherIsBetter ? ratio : 1 / ratio;
     }
 
     private static XElement Rectangle(int x, int y, int width, int height, string colour) =>

@@ -62,18 +62,29 @@ internal static class DelayedWrites
         using var mutex = new MutexHandOffs();
         await relay.SetRoundTripAsync(0);
         foreach (var bench in benches)
-            await bench.TryAnywayAsync(key, () => mutex.MeasureAsync(bench.Ensemble, settings.WarmUpSeconds));
-        await new Turns(benches, settings).TakeAsync(MutexHandOffs.FreeKey, async bench =>
         {
-            var (port, follower) = (FreePorts.InARow(1), await bench.Ensemble.LeaderAsync() % 3 + 1);
+            await bench.TryAnywayAsync(key, async () =>
+            {
+                // A free lock runs other code than a contended one.
+                await mutex.MeasureAsync(bench.Ensemble, settings.WarmUpSeconds);
+                var follower = await FollowerAsync(bench);
+                await mutex.MeasureAsync(bench.Ensemble, [bench.Ensemble.Host(follower)], settings.WarmUpSeconds);
+            });
+        }
+
+        var turns = new Turns(benches.ConvertAll(bench => bench with { Clients = mutex.Processes }), settings);
+        await turns.TakeAsync(MutexHandOffs.FreeKey, async bench =>
+        {
+            var (port, follower) = (FreePorts.InARow(1), await FollowerAsync(bench));
             using var toServer = new DelayRelay(tools, [(port, bench.Ensemble.Endpoint(follower).Port)]);
             await toServer.SetRoundTripAsync(2);
             var (_, ms) = await mutex.MeasureAsync(bench.Ensemble, [$"127.0.0.1:{port}"], settings.Seconds);
             return [(MutexHandOffs.FreeKey, ms)];
         });
         await relay.SetRoundTripAsync(1);
-        await new Turns(benches, settings).TakeAsync(
-            key, async bench => [(key, await mutex.MeasureAsync(bench.Ensemble, settings.Seconds))]);
+        await turns.TakeAsync(key, async bench => [(key, await mutex.MeasureAsync(bench.Ensemble, settings.Seconds))]);
+
+        static async Task<int> FollowerAsync(Bench bench) => await bench.Ensemble.LeaderAsync() % 3 + 1;
     }
 
     private static async Task<double> MedianMsAsync(Bench bench, bool atLeader)

@@ -25,8 +25,7 @@ internal static class MillionZnodes
         await Task.Delay(Quiet);
         await bench.TryAsync("resident", () =>
         {
-            // Roles and GC timing make the servers differ, so each one is a sample.
-            bench.Add("resident", ensemble.Shape.Ids.Average(id => ensemble.Memory(id, "VmRSS")) / (1 << 20));
+            bench.Add("resident", ensemble.MeanMebibytes("VmRSS"));
             return Task.CompletedTask;
         });
         await bench.TryAsync("znode", async () =>

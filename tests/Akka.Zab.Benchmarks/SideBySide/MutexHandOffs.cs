@@ -21,6 +21,9 @@ internal sealed class MutexHandOffs : IDisposable
 
     private Process? curator;
 
+    /// <summary>Curator's process, once it has started.</summary>
+    public IReadOnlyList<int> Processes => curator is null ? [] : [curator.Id];
+
     /// <summary>Returns the hand-offs per second.</summary>
     public async Task<double> MeasureAsync(Ensemble ensemble, double seconds)
     {

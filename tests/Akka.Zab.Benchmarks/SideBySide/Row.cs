@@ -39,8 +39,6 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("set-cpu", "CPU time of all three servers for one set at a time, ms", Part.Rounds),
         Throughput("get-waiting", "get, 256 waiting clients"),
         Throughput("set-waiting", "set, 256 waiting clients"),
-        Time("idle", "one idle server, % of a core", Part.Rounds),
-        Time("idle-new", "one idle server in its first minutes, % of a core", Part.Rounds),
         Time("watch", "5,000 watchers notified, ms", Part.Rounds),
         Time("sessions", "5,000 sessions opened, s", Part.Rounds),
         Throughput("lock", "hand-offs of one lock among 9 clients"),
@@ -61,6 +59,8 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         new("disconnects", "leader killed: disconnects among the 8 clients of surviving servers, mean", false, Part.Connections),
         new("errors", "leader killed: failed requests of those clients, mean", false, Part.Connections),
         Time("gap", "leader killed: longest time without an acknowledged write, ms", Part.Gap),
+        LeaderFreezes.Row,
+        .. IdleRows.Rows,
         Time("znode", "live heap for each of a million znodes with 131 bytes of data, bytes", Part.Million),
         Time("resident", "resident memory of a server with a million znodes, MiB", Part.Million),
         Time("restart", "restart of a killed follower with a million znodes, until it serves, s", Part.Million),
@@ -71,7 +71,10 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
 
     /// <summary>The names that select this row on the command line.</summary>
     public IEnumerable<string> Names =>
-        ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key];
+    [
+        "all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key,
+        ReadmeTable.Has(Key) ? ReadmeTable.Group : Key,
+    ];
 
     /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
     /// <remarks>A single sample says nothing about the noise, so it is never worse.</remarks>
@@ -123,6 +126,12 @@ internal enum Part
 
     /// <summary>Many kills in one ensemble.</summary>
     Gap,
+
+    /// <summary>Frozen leaders, each in a new ensemble.</summary>
+    Freeze,
+
+    /// <summary>Servers without clients.</summary>
+    Idle,
 
     /// <summary>A large tree.</summary>
     Million,

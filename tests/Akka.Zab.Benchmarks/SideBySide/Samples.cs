@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
@@ -8,18 +9,28 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// </summary>
 internal sealed class Samples(string? file)
 {
-    private readonly List<(string System, string Key, double Value)> all = [];
+    private const string Dagger = "†", BusyField = "jit-busy";
+
+    private readonly List<(string System, string Key, double Value, bool IsJitBusy)> all = [];
+
+    /// <summary>The explanation of <see cref="Mark"/>.</summary>
+    public static string Legend { get; } = FormattableString.Invariant(
+        $"{Dagger} JIT compilers still used over {CompilerTime.BusyCores:p0} of a core in at least one turn.");
 
     /// <summary>The ZooKeeper releases that were measured.</summary>
     public SortedSet<string> Releases { get; } = new(StringComparer.Ordinal);
 
-    public void Add(string system, string key, double value)
+    public string ZooKeeperName => string.Join(" and ", Releases.DefaultIfEmpty(Table.ZooKeeper));
+
+    public void Add(string system, string key, double value, bool isJitBusy = false)
     {
+        // The table of this run must equal the one that is later printed from the file.
+        value = Math.Round(value, 4);
         // Idle servers are measured all at once.
         lock (all)
         {
-            all.Add((system, key, value));
-            Write(FormattableString.Invariant($"{system}\t{key}\t{value:0.####}"));
+            all.Add((system, key, value, isJitBusy));
+            Write(FormattableString.Invariant($"{system}\t{key}\t{value:0.####}{(isJitBusy ? $"\t{BusyField}" : "")}"));
         }
     }
 
@@ -35,8 +46,8 @@ internal sealed class Samples(string? file)
         foreach (var (index, line) in File.ReadLines(from).Index())
         {
             var fields = line.Split('\t');
-            if (fields is [var system, var key, var text] && Parse(text) is { } value)
-                all.Add((system, key, value));
+            if (fields is [var system, var key, var text, .. [] or [BusyField]] && Parse(text) is { } value)
+                all.Add((system, key, value, fields[^1] == BusyField));
             else if (fields is ["release", var release])
                 Releases.Add(release);
             else if (!string.IsNullOrWhiteSpace(line))
@@ -50,6 +61,20 @@ internal sealed class Samples(string? file)
 
     public double[] Of(string system, string key) =>
         [.. all.Where(sample => sample.System == system && sample.Key == key).Select(sample => sample.Value).Order()];
+
+    /// <summary>The suffix of a result: a dagger if JIT compilers were busy in one of its turns, else empty.</summary>
+    /// <param name="key">The row.</param>
+    /// <param name="system">The system; null for any.</param>
+    public string Mark(string key, string? system = null) =>
+        all.Any(sample => sample.IsJitBusy && sample.Key == key && (system is null || sample.System == system))
+            ? $" {Dagger}" : "";
+
+    /// <summary>The ratio of the medians, above 1 where Akka.Zab beats ZooKeeper; NaN if one has no samples.</summary>
+    public double Advantage(string key)
+    {
+        var ratio = Ratio(Of(Table.Ours, key), Of(Table.ZooKeeper, key));
+        return Row.All.Single(row => row.Key == key).HigherIsBetter ? ratio : 1 / ratio;
+    }
 
     public static double Median(double[] sorted) =>
         (sorted[sorted.Length / 2] + sorted[(sorted.Length - 1) / 2]) / 2;

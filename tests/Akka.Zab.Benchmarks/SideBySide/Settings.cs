@@ -6,19 +6,16 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> Rows)
 {
     /// <summary>Before each round, over all kinds of load: time for both machines' compilers.</summary>
-    public double WarmUpSeconds { get; } = Number("WARMUP_SECS", 12);
+    public double WarmUpSeconds { get; init; } = Number("WARMUP_SECS", 25);
 
     /// <summary>How often each system is given each load in a round.</summary>
     public int Turns { get; init; } = (int)Number("TURNS", 3);
 
     /// <summary>The most attempts at one turn, which is repeated while the JIT compilers are busy.</summary>
-    public int Attempts { get; init; } = (int)Number("ATTEMPTS", 10);
-
-    /// <summary>For how long the servers are left alone before it is measured what they take then.</summary>
-    public double SettlingSeconds { get; } = Number("SETTLING_SECS", 20);
+    public int Attempts { get; init; } = (int)Number("ATTEMPTS", 20);
 
     /// <summary>Leaders killed one after the other, of each system.</summary>
-    public int Kills { get; } = (int)Number("KILLS", 10);
+    public int Kills { get; } = (int)Number("KILLS", 5);
 
     /// <summary>The share of refused writes among the requests during those kills.</summary>
     public double RefusedPercent { get; } = Number("REFUSED_PERCENT", 1);
@@ -69,7 +66,22 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
     public static bool IsFailedLoad(Exception e) => e is InvalidOperationException or IOException or KeyNotFoundException
         or InvalidDataException or OperationCanceledException or System.Net.Sockets.SocketException;
 
-    public void Add(string key, double value) => Samples.Add(Ensemble.Name, key, value);
+    /// <summary>Other processes that generate load, and have a JIT compiler.</summary>
+    public IReadOnlyList<int> Clients { get; init; } = [];
+
+    private CompilerTime? Compilers { get; init; }
+
+    /// <summary>Starts to measure the JIT compilers of the servers and of their clients.</summary>
+    public CompilerTime MeasureCompilers() => new([.. Ensemble.Processes, .. Clients, Environment.ProcessId]);
+
+    /// <summary>Runs a measurement, whose results are marked if the JIT compilers were busy until then.</summary>
+    public async Task TakeTurnAsync(Func<Bench, Task> measure)
+    {
+        using var compilers = MeasureCompilers();
+        await measure(this with { Compilers = compilers });
+    }
+
+    public void Add(string key, double value) => Samples.Add(Ensemble.Name, key, value, Compilers?.WereBusy() ?? false);
 
     /// <summary>Adds each result for which the row <c>prefix-name</c> is wanted.</summary>
     public void Add(string prefix, IReadOnlyDictionary<string, double> results)

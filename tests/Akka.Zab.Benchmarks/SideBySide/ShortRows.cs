@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Wire;
 
@@ -14,8 +13,6 @@ internal static class ShortRows
 
     /// <summary>A number and no time, or the faster system would have the larger tree in all rows.</summary>
     private const int WarmUpCreates = 30_000;
-
-    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
     /// <summary>The loads that leave the tree about as they found it.</summary>
     private static readonly string[] Modes = ["get", "exists", "children", "mixed", "set", "multi"];
@@ -47,7 +44,6 @@ internal static class ShortRows
     {
         var turns = new Turns(benches, settings);
         var seconds = settings.Seconds;
-        await IdleAsync(benches, settings, "idle-new");
         foreach (var one in (string[])["set", "get"])
         {
             await turns.TakeAsync($"{one}-one", bench => OneAtATimeAsync(bench, one));
@@ -63,20 +59,19 @@ internal static class ShortRows
         await turns.TakeAsync(
             "lock", async bench => [("lock", await ContendedLock.RunAsync(bench.Ensemble.Ports, TimeSpan.FromSeconds(seconds)))]);
         await StaleReadRows.OnLoopback.RunAsync(turns, TimeSpan.FromSeconds(seconds));
-        foreach (var bench in benches)
+        if (settings.Wants("takeover"))
         {
-            await bench.TryAsync(
-                "takeover", () => CrashedHolders.RunAsync(bench.Ensemble, ms => bench.Add("takeover", ms)));
+            await new Turns(benches, settings with { Turns = 1 }).EachAsync(
+                "takeover", (bench, _) => CrashedHolders.RunAsync(bench.Ensemble, ms => bench.Add("takeover", ms)));
         }
 
-        // Last, because what the creates make stays.
-        foreach (var mode in (string[])["ephemeral", "create"])
-            await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
-        await IdleAsync(benches, settings, "idle");
         await FloodAsync(turns, "get-4k", $"-m get -v 4096 -k 8 -d {seconds}");
         await FloodAsync(turns, "get-100k", $"-m get -v 100000 -c 1 -w 1 -k 1 -d {seconds}");
         await FloodAsync(turns, "set-4k", $"{SetsOf4Kb} -d {seconds}");
         await FloodAsync(turns, "set-64k", $"{SetsOf64Kb} -d {seconds}");
+        // Creates come late, because they leave the faster system with the larger tree.
+        foreach (var mode in (string[])["ephemeral", "create"])
+            await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         // Each attempt leaves its znodes, and ZooKeeper's heap has no room for many.
         var once = new Turns(benches, settings with { Attempts = 1 });
         await FloodAsync(once, "set-spread", $"-m set -k 10000 -d {seconds}");
@@ -117,24 +112,6 @@ internal static class ShortRows
         foreach (var host in hosts)
             runs.Add(await bench.Tools.RunAsync("zkload", host, load));
         return (Samples.Median([.. runs.Select(static run => run["p50_ms"]).Order()]), runs.Sum(static run => run["ops"]));
-    }
-
-    /// <summary>The mean of each system's servers, all in the same seconds, when what the loads have called for is done.</summary>
-    public static async Task IdleAsync(IReadOnlyList<Bench> benches, Settings settings, string key)
-    {
-        if (benches.Count == 0 || !settings.Wants(key))
-            return;
-        await Task.Delay(TimeSpan.FromSeconds(settings.SettlingSeconds));
-        for (var turn = 0; turn < settings.Turns; turn++)
-        {
-            await Task.WhenAll(benches.Select(bench => bench.TryAsync(key, async () =>
-            {
-                var before = bench.Ensemble.Cpu();
-                var watch = Stopwatch.StartNew();
-                await Task.Delay(Idle);
-                bench.Add(key, 100 * (bench.Ensemble.Cpu() - before) / watch.Elapsed / bench.Ensemble.Processes.Count);
-            })));
-        }
     }
 
     /// <summary>The rate is what ZooKeeper, or the other build, has reached so far: the median of the rounds.</summary>

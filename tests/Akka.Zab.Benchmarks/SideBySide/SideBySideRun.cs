@@ -16,12 +16,11 @@ internal static class SideBySideRun
         return [.. Row.All.Where(row => names.Count == 0 || row.Names.Any(names.Contains))];
     }
 
-    public static async Task RunAsync(Settings settings, string work, string file, string command)
+    public static async Task RunAsync(Settings settings, string work, Samples samples, string command)
     {
         var otherBuild = Environment.GetEnvironmentVariable("ZAB_BESIDE");
         // Another build stands in the place of ZooKeeper.
         var systems = Systems.Among("zab", "zookeeper");
-        var samples = new Samples(file);
         if (otherBuild is null && systems.Contains("zookeeper"))
             samples.AddRelease(await ZooKeeperEnsemble.ReleaseAsync());
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
@@ -68,6 +67,13 @@ internal static class SideBySideRun
                 await RoundAsync(ShortRows.StartAsync, LeaderKills.RunAsync, "leader kills");
             foreach (var round in Rounds(Part.Million))
                 await EachAsync(both, MillionZnodes.RunAsync, round, watch);
+            foreach (var round in Rounds(Part.Freeze))
+                await EachAsync(both, LeaderFreezes.RunAsync, round, watch);
+            foreach (var round in Rounds(Part.Idle))
+            {
+                await Console.Error.WriteLineAsync($"{watch.Elapsed:h\\:mm\\:ss} {round}");
+                await IdleRows.RunAsync(both, settings);
+            }
         }
         finally
         {
@@ -92,7 +98,7 @@ internal static class SideBySideRun
         Array.Reverse(both);
         foreach (var bench in both)
         {
-            await Console.Error.WriteLineAsync($"{watch.Elapsed:mm\\:ss} {what}, {bench.Ensemble.Name}");
+            await Console.Error.WriteLineAsync($"{watch.Elapsed:h\\:mm\\:ss} {what}, {bench.Ensemble.Name}");
             try
             {
                 await run(bench);

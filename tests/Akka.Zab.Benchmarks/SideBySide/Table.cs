@@ -16,7 +16,7 @@ internal static class Table
         Console.WriteLine();
         var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
         var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
-        var heading = isBuild || samples.Releases.Count == 0 ? beside : string.Join(" and ", samples.Releases);
+        var heading = isBuild ? beside : samples.ZooKeeperName;
         Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : "")}");
         Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}");
         foreach (var row in Row.All)
@@ -26,8 +26,13 @@ internal static class Table
                 continue;
             var ratio = Samples.Ratio(ours, theirs);
             var verdict = !isBuild ? "" : row.IsWorse(ours, theirs) ? " **worse** |" : " |";
-            Console.WriteLine($"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}");
+            Console.WriteLine(
+                $"| {row.What} | {Cell(ours)}{samples.Mark(row.Key, Ours)} "
+                + $"| {Cell(theirs)}{samples.Mark(row.Key, beside)} | {Number(ratio)} |{verdict}");
         }
+
+        if (Row.All.Any(row => samples.Mark(row.Key) != ""))
+            Console.WriteLine($"\n{Samples.Legend}");
     }
 
     private static string Cell(double[] sorted) => sorted.Length switch
@@ -37,7 +42,7 @@ internal static class Table
         _ => $"{Number(Samples.Median(sorted))} ({Number(sorted[0])} to {Number(sorted[^1])})",
     };
 
-    private static string Number(double value) => value switch
+    public static string Number(double value) => value switch
     {
         double.NaN or double.PositiveInfinity => "",
         >= 10_000 => (Math.Round(value / 100) * 100).ToString("n0", CultureInfo.InvariantCulture),

@@ -37,8 +37,11 @@ internal static class TailLatency
 
     private static bool Wants(Bench bench, string name) => bench.Settings.Wants($"p999-{name}") || bench.Settings.Wants($"max-{name}");
 
+    private static Task MeasureAsync(Bench bench, string name) =>
+        bench.TakeTurnAsync(inTurn => WriteAsync(inTurn, name));
+
     /// <summary>Sends each write to the next server. The loop allocates nothing, so no client GC pause is measured.</summary>
-    private static Task MeasureAsync(Bench bench, string name) => bench.TryAnywayAsync(name, async () =>
+    private static Task WriteAsync(Bench bench, string name) => bench.TryAnywayAsync(name, async () =>
     {
         List<WireConnection> connections = [];
         try

@@ -9,9 +9,6 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// </summary>
 internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
 {
-    /// <summary>The cores that the JIT compilers of all servers may use during a measurement.</summary>
-    private const double LittleCompiling = 0.05;
-
     /// <summary>The cores that all systems together may still use when a turn begins.</summary>
     private const double LittleWork = 0.1;
 
@@ -24,10 +21,13 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     /// <param name="key">The row.</param>
     /// <param name="measure">One measurement, which returns a result for this row and possibly for others.</param>
     public Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure) =>
-        settings.Wants(key) ? EachAsync(key, (bench, _) => TakeAsync(bench, key, measure)) : Task.CompletedTask;
+        settings.Wants(key) ? AlternateAsync(key, (bench, _) => TakeAsync(bench, key, measure)) : Task.CompletedTask;
 
     /// <summary>Gives each running system its turns, numbered from 1, without repeating any.</summary>
-    public async Task EachAsync(string what, Func<Bench, int, Task> take)
+    public Task EachAsync(string what, Func<Bench, int, Task> take) =>
+        AlternateAsync(what, (bench, turn) => bench.TakeTurnAsync(inTurn => take(inTurn, turn)));
+
+    private async Task AlternateAsync(string what, Func<Bench, int, Task> take)
     {
         for (var turn = 1; benches.Count > 0 && turn <= settings.Turns; turn++)
         {
@@ -54,15 +54,15 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var compilers = new CompilerTime(bench.Ensemble.Processes);
+            using var compilers = bench.MeasureCompilers();
             var results = await measure(bench);
-            var cores = compilers.Cores();
-            if (cores > LittleCompiling && attempt < settings.Attempts)
+            var isJitBusy = compilers.WereBusy();
+            if (isJitBusy && attempt < settings.Attempts)
                 continue;
             if (attempt > 1)
-                await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}, compilers at {cores:f2} cores");
+                await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}");
             foreach (var (row, value) in results.Where(result => settings.Wants(result.Key)))
-                bench.Add(row, value);
+                bench.Samples.Add(bench.Ensemble.Name, row, value, isJitBusy);
             return;
         }
     }

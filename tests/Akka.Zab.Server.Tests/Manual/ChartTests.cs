@@ -28,6 +28,7 @@ public sealed class ChartTests : IDisposable
     [InlineData("40", "needs samples of both systems")]
     [InlineData("136,8", "line 1: expected")]
     [InlineData("-5", "line 1: expected")]
+    [InlineData("5\tbusy", "line 1: expected")]
     public async Task Unusable_samples_are_refused(string value, string error)
     {
         var (exitCode, output) = await DrawAsync($"Akka.Zab\tget\t{value}");
@@ -49,6 +50,38 @@ public sealed class ChartTests : IDisposable
 
         var marked = output.Split('\n').Where(line => line.Contains("**worse**", StringComparison.Ordinal));
         Assert.Equal(["| get", "| one set at a time"], marked.Select(line => line.Split(',')[0]));
+    }
+
+    // The benchmarks run on Linux, and the code page of a Windows console can lack the dagger.
+    [Theory]
+    [Trait("Tier", "System")]
+    [InlineData("table", "| 40.0 | 10.0 (5.00 to 11.0) † | 4.00 |")]
+    [InlineData("readme-table", "| **40.0** | 10.0 † |")]
+    [InlineData("chart", ">Pipelined reads †<")]
+    public async Task One_turn_with_busy_compilers_marks_its_result(string mode, string marked)
+    {
+        string[] warm =
+        [
+            "Akka.Zab\tget\t40", "ZooKeeper\tget\t10", "ZooKeeper\tget\t11", "Akka.Zab\tset\t2", "ZooKeeper\tset\t1",
+        ];
+
+        var (_, output) = await RunAsync(mode, [.. warm, "ZooKeeper\tget\t5\tjit-busy"]);
+
+        Assert.Contains(marked, output, StringComparison.Ordinal);
+        Assert.Contains("† JIT compilers", output, StringComparison.Ordinal);
+        Assert.Equal(2, output.Count(character => character == '†'));
+        Assert.DoesNotContain('†', (await RunAsync(mode, warm)).Output);
+    }
+
+    [Fact]
+    public async Task The_readme_table_shows_a_loss_and_fails_for_a_missing_row()
+    {
+        var (exitCode, output) = await RunAsync(
+            "readme-table", ["Akka.Zab\tfreeze\t2000", "ZooKeeper\tfreeze\t1500", "Akka.Zab\tget\t40"]);
+
+        Assert.Contains("| 2.00 s | **1.50 s** |", output, StringComparison.Ordinal);
+        Assert.Contains("missing for these rows: get, set,", output, StringComparison.Ordinal);
+        Assert.Equal(2, exitCode);
     }
 
     Task<(int ExitCode, string Output)> DrawAsync(params string[] samples) => RunAsync("chart", samples);

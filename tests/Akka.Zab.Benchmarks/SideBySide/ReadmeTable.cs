@@ -1,0 +1,58 @@
+namespace Akka.Zab.Benchmarks.SideBySide;
+
+/// <summary>Prints the comparison in the project's README: medians with their units, the better one in bold.</summary>
+internal static class ReadmeTable
+{
+    /// <summary>The name that selects these rows on the command line.</summary>
+    public const string Group = "readme";
+
+    private const string BackOff =
+        "[longer after recent elections](src/docs/operate/troubleshooting.md#silent-failures)";
+
+    private static readonly Line[] Lines =
+    [
+        new("get", "Pipelined reads per second, on loopback"),
+        new("set", "Pipelined writes per second, on loopback"),
+        new("fleet-join-ms", "10,000 sessions connect", " s", Scale: 0.001),
+        new("gap", "Writes pause when the leader is killed", " ms"),
+        new("freeze", $"Writes pause when it freezes ({BackOff})", " s", Scale: 0.001),
+        new("follower-3-10ms", "One write through a follower, 10 ms round trip", " ms"),
+        new("ext4-one", "One write on loopback, ext4 with a journal", " ms"),
+        new("disk-1ms-16", "Writes of 16 clients per second, simulated 1 ms disks"),
+        new("disk-1ms-4k", "Writes of 4 KB per second, simulated 1 ms disks"),
+        new("fleet-tls-resident", "A server's memory, with a fleet of 10,000 TLS sessions", " MiB"),
+        new("fleet-tls-anonymous", "The same without mapped files", " MiB"),
+        new("idle-90s-cpu", "An idle server's share of a core, after 90 seconds", " %"),
+        new("idle-10min-cpu", "The same after ten minutes", " %"),
+    ];
+
+    public static bool Has(string key) => Lines.Any(line => line.Key == key);
+
+    /// <exception cref="InvalidOperationException">A row lacks samples. The others are printed.</exception>
+    public static void Print(Samples samples)
+    {
+        Console.WriteLine($"| | {Table.Ours} | {samples.ZooKeeperName} |");
+        Console.WriteLine("|---|---:|---:|");
+        var byMissing = Lines.ToLookup(line => double.IsNaN(samples.Advantage(line.Key)));
+        foreach (var line in byMissing[false])
+        {
+            var isTie = Median(line, Table.Ours) == Median(line, Table.ZooKeeper);
+            var advantage = isTie ? 1 : samples.Advantage(line.Key);
+            var (ours, theirs) = (Cell(line, Table.Ours, advantage > 1), Cell(line, Table.ZooKeeper, advantage < 1));
+            Console.WriteLine($"| {line.Label} | {ours} | {theirs} |");
+        }
+
+        if (byMissing[false].Any(line => samples.Mark(line.Key) != ""))
+            Console.WriteLine($"\n{Samples.Legend}");
+        if (byMissing[true].Select(static line => line.Key).ToArray() is [_, ..] missing)
+            throw new InvalidOperationException($"Samples are missing for these rows: {string.Join(", ", missing)}.");
+
+        string Cell(Line line, string system, bool isBetter) =>
+            (isBetter ? $"**{Median(line, system)}**" : Median(line, system)) + samples.Mark(line.Key, system);
+
+        string Median(Line line, string system) =>
+            Table.Number(Samples.Median(samples.Of(system, line.Key)) * line.Scale) + line.Unit;
+    }
+
+    private sealed record Line(string Key, string Label, string Unit = "", double Scale = 1);
+}
