@@ -120,7 +120,7 @@ static async Task<int> RunAsync(string[] args)
             else if (args[0] == "readme-table")
                 ReadmeTable.Print(samples);
             else
-                Table.Print(samples, $"`tests/Akka.Zab.Benchmarks/side-by-side table {string.Join(' ', files)}`");
+                Table.Print(samples);
             return 0;
         default:
             await Console.Error.WriteLineAsync(usage);

@@ -40,12 +40,15 @@ internal sealed class Samples(string? file)
         Write($"release\t{release}");
     }
 
-    /// <exception cref="FormatException">A line is not a sample.</exception>
+    /// <exception cref="FormatException">A line is not a sample, or the file has none.</exception>
     public void Read(string from)
     {
+        var before = all.Count;
         foreach (var (index, line) in File.ReadLines(from).Index())
         {
-            var fields = line.Split('\t');
+            var fields = line.TrimEnd().Split('\t');
+            if (fields is [_, var name, _, ..] && Row.All.All(row => row.Key != name))
+                Console.Error.WriteLine($"{from}, line {index + 1}: the row {name} is unknown, and is left out.");
             if (fields is [var system, var key, var text, .. [] or [BusyField]] && Parse(text) is { } value)
                 all.Add((system, key, value, fields[^1] == BusyField));
             else if (fields is ["release", var release])
@@ -53,6 +56,9 @@ internal sealed class Samples(string? file)
             else if (!string.IsNullOrWhiteSpace(line))
                 throw new FormatException($"{from}, line {index + 1}: expected a system, a row and a number like 1.5.");
         }
+
+        if (all.Count == before)
+            throw new FormatException($"{from} has no samples.");
 
         static double? Parse(string text) =>
             double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)

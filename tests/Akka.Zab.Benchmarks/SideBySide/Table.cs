@@ -9,11 +9,17 @@ internal static class Table
     public const string Ours = "Akka.Zab";
     public const string ZooKeeper = "ZooKeeper";
 
+    /// <summary>Prints the samples of this run, below its date, machine and method.</summary>
     public static void Print(Samples samples, string how)
     {
         Console.WriteLine(FormattableString.Invariant(
             $"{DateTime.UtcNow:yyyy-MM-dd}, {Environment.ProcessorCount} × {Processor()}, {how}"));
         Console.WriteLine();
+        Print(samples);
+    }
+
+    public static void Print(Samples samples)
+    {
         var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
         var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
         var heading = isBuild ? beside : samples.ZooKeeperName;

@@ -84,6 +84,13 @@ public sealed class ChartTests : IDisposable
         Assert.Equal(2, exitCode);
     }
 
+    [Theory]
+    [InlineData("Akka.Zab\tget\t40\t", "| get, per second | 40.0 |")]
+    [InlineData("Akka.Zab\tidle-new\t2", "line 1: the row idle-new is unknown")]
+    [InlineData("", "has no samples")]
+    public async Task A_saved_line_is_read_or_reported(string line, string expected) =>
+        Assert.Contains(expected, (await RunAsync("table", [line])).Output, StringComparison.Ordinal);
+
     Task<(int ExitCode, string Output)> DrawAsync(params string[] samples) => RunAsync("chart", samples);
 
     async Task<(int ExitCode, string Output)> RunAsync(string mode, string[] samples)
