@@ -113,7 +113,10 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
     [Fact]
     public async Task A_diagnosis_is_reused_only_on_request_and_until_an_election()
     {
-        var (health, actors) = (_member.Health, await _member.Actors);
+        // The member's own monitor replaces its diagnosis in the background.
+        var health = new HealthMonitor((ExtendedActorSystem)server.System, _member.Settings, _member.Archives);
+        using var pauses = health.Pauses;
+        var actors = await _member.Actors;
         var peer = await actors.Peer.Ask<PeerStatus>(new GetPeerStatus(), OneServer.Patience);
         var first = await health.DiagnoseAsync(peer, mayReuse: true);
 
