@@ -34,6 +34,9 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.8", "größe=two", "zab.backup")]
     [InlineData("0.8", "größe=two", "history")]
     [InlineData("0.8", "gone=soon größe=one", "history", "--at", "0x100000007")]
+    [InlineData("0.9", "größe=two", "zab.backup")]
+    [InlineData("0.9", "größe=two", "history")]
+    [InlineData("0.9", "gone=soon größe=one", "history", "--at", "0x100000007")]
     public async Task A_backup_and_a_history_are_verified_and_restored(
         string release, string expected, params string[] source)
     {
@@ -55,6 +58,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.6", "digest:ann")]
     [InlineData("0.7", "digest:ann")]
     [InlineData("0.8", "digest:ann")]
+    [InlineData("0.9", "digest:ann")]
     public async Task A_history_keeps_its_authors(string release, string author)
     {
         await ExtractAsync(release);
@@ -72,6 +76,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.6")]
     [InlineData("0.7")]
     [InlineData("0.8")]
+    [InlineData("0.9")]
     public async Task An_export_is_imported(string release)
     {
         await ExtractAsync(release);
