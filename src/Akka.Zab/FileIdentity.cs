@@ -14,7 +14,7 @@ internal sealed record FileIdentity(string Id, DateTime Created)
     /// <summary>Returns null if the path does not exist or cannot be reached.</summary>
     public static FileIdentity? Of(string? path) => !Path.Exists(path)
         ? null
-        : FromKernel(path) ?? new FileIdentity(Path.GetFullPath(path), File.GetCreationTimeUtc(path));
+        : FromKernel(path) ?? new FileIdentity(Path.GetFullPath(path), FileTimes.Creation(path) ?? DateTime.UnixEpoch);
 
     /// <summary>Returns null unless Linux reports the file. The file is not opened, so its locks stay.</summary>
     public static FileIdentity? FromKernel(string path)
@@ -26,11 +26,11 @@ internal sealed record FileIdentity(string Id, DateTime Created)
                 return null;
             var created = (status.Mask & STATX_BTIME) == 0
                 ? DateTime.UnixEpoch
-                : DateTime.UnixEpoch.AddSeconds(status.BirthSeconds).AddTicks(status.BirthNanoseconds / 100);
+                : FileTimes.FromUnix(status.BirthSeconds, status.BirthNanoseconds) ?? DateTime.UnixEpoch;
             // Inode numbers are reused.
             return new FileIdentity($"{status.Device:x}:{status.Inode:x}:{created.Ticks:x}", created);
         }
-        catch (EntryPointNotFoundException)
+        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
         {
             return null;
         }

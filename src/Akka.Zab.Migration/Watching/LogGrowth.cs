@@ -7,7 +7,7 @@ internal sealed class LogGrowth(ImportedLogs imported)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private (NumberedFile Log, DateTime Changed)[] seen = [];
+    private (NumberedFile Log, DateTime? Changed)[] seen = [];
     private Task? reading;
 
     /// <summary>A sentence about the later writes; null if there are none.</summary>
@@ -39,7 +39,7 @@ internal sealed class LogGrowth(ImportedLogs imported)
     private void Read()
     {
         var logs = imported.ListLatest();
-        var current = Array.ConvertAll(logs, static log => (log, File.GetLastWriteTimeUtc(log.Path)));
+        var current = Array.ConvertAll(logs, static log => (log, FileTimes.LastWrite(log.Path)));
         if (current.SequenceEqual(seen))
             return;
         Evidence = Enumerable.Reverse(logs).Any(imported.IsExceededBy)

@@ -235,7 +235,7 @@ internal static class WordAnswers
     {
         var assembly = Path.Combine(AppContext.BaseDirectory, $"{typeof(WordAnswers).Assembly.GetName().Name}.dll");
         // A program in a single file has it within itself.
-        return File.GetLastWriteTimeUtc(File.Exists(assembly) ? assembly : Environment.ProcessPath!);
+        return FileTimes.LastWrite(File.Exists(assembly) ? assembly : Environment.ProcessPath!) ?? DateTime.UnixEpoch;
     }
 
     static string PeerState(ServerRole role) => role switch

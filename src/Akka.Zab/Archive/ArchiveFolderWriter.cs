@@ -187,8 +187,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         (int Index, Segment? Contents) end = (-1, null);
         if (segments.Length == 0 || segments[0].Zxid != baseZxid)
             return end;
-        var settled = File.GetLastWriteTimeUtc(segments[^1].Path) - Writeback;
-        var first = Math.Max(0, Array.FindLastIndex(segments, file => File.GetLastWriteTimeUtc(file.Path) < settled));
+        var settled = FileTimes.LastWrite(segments[^1].Path) - Writeback;
+        var first = Math.Max(0, Array.FindLastIndex(segments, file => FileTimes.LastWrite(file.Path) < settled));
         for (var i = first; i < segments.Length; i++)
         {
             var contents = Segment.Read(segments[i]);

@@ -72,6 +72,12 @@ internal sealed class DataFolder : IDisposable
     /// <summary>True if a path is a folder with a server's journal.</summary>
     public static bool HasJournal(string path) => File.Exists(System.IO.Path.Combine(path, JournalName));
 
+    /// <summary>Returns a warning if other users can read the folder; otherwise null.</summary>
+    public string? FindOpenAccess() => OwnerOnly.IsOpenToOthers(Path)
+        ? $"Other users of this machine can read the data folder {Path}, which holds all znodes and the passwords of "
+            + $"the sessions. Restrict it: {OwnerOnly.RestrictCommand(Path)}"
+        : null;
+
     // SQLite would open them to read only, and the first write would fail. Nobody else has them open: the folder is held.
     private void RefuseForeignFiles()
     {

@@ -104,8 +104,10 @@ internal sealed class MemberStores : Setup, IDisposable
         system.Settings.InjectTopLevelFallback(defaults);
         if (risk is not null)
             system.Log.Warning("{0}", risk);
-        if ((sharing ?? SharedJournal.FindOtherPlugIn(system, settings.Journal)) is { } shared)
-            system.Log.Warning("{0}", shared);
+        sharing ??= AdvisoryCheck.Run(
+            "whether another journal shares its table", () => SharedJournal.FindOtherPlugIn(system, settings.Journal));
+        if (sharing is not null)
+            system.Log.Warning("{0}", sharing);
         mark?.Warn = warning => system.Log.Warning("{0}", warning);
         return settings.History with
         {
@@ -135,8 +137,10 @@ internal sealed class MemberStores : Setup, IDisposable
                 StorageRepair.BeforeStart(settings, config, folder);
             var databases = new MemberDatabases(settings, config, folder);
             databases.Prepare();
-            stores.risk = PostgresDatabase.FindUnconfirmedCommits(settings.Journal, databases.Config)
-                ?? PostgresDatabase.FindUnconfirmedCommits(settings.Snapshots, databases.Config);
+            stores.risk = AdvisoryCheck.Run(
+                "PostgreSQL's synchronous standby",
+                () => PostgresDatabase.FindUnconfirmedCommits(settings.Journal, databases.Config)
+                    ?? PostgresDatabase.FindUnconfirmedCommits(settings.Snapshots, databases.Config));
             stores.sharing = SharedJournal.FindOtherRows(settings.Journal, databases.Config);
             stores.defaults = databases.Defaults;
             if (DatabaseFiles.IsSql(settings.Journal, databases.Config))

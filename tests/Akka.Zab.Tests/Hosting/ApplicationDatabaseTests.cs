@@ -79,6 +79,17 @@ public sealed class ApplicationDatabaseTests(SharedPostgres postgres) : IClassFi
         Assert.Contains("schema-name", Assert.Single(warnings));
     }
 
+    [Fact]
+    public async Task An_unusable_journal_of_the_application_does_not_stop_the_member()
+    {
+        var broken = $"{Store(Events, Sqlite, SqliteFile)}\n{Events}.table-mapping = missing";
+        using var system = Create($"{Member(Sqlite, SqliteFile)}\n{broken}");
+
+        await Zab.Get(system).WhenServingAsync().WaitAsync(Timeout);
+
+        await KeptLog.WaitForAsync(system, "could not check").WaitAsync(Timeout);
+    }
+
     [PostgresFact]
     public async Task Data_options_are_honoured_with_a_warning_and_their_database_is_locked()
     {

@@ -66,7 +66,7 @@ internal sealed class FolderWatch(VoterWatch voters, MigrationMarker marker)
             WasAlwaysDown = !voters.WasSeen(id),
             KeptUp = _growth.GetValueOrDefault(folder).KeptUp,
             IsCopiedAfterStop = LastLog(source) is { } log && voters.StoppedAt is { } stop
-                && (FileIdentity.Of(log)?.Created > stop || File.GetLastWriteTimeUtc(log) > stop),
+                && (FileIdentity.Of(log)?.Created > stop || FileTimes.LastWrite(log) > stop),
         };
     }
 
