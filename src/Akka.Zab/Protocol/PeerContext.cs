@@ -25,6 +25,16 @@ internal interface IPeerDirectory
     /// <summary>True if a server's bytes are unread, or a part of its frame has arrived within this time.</summary>
     bool IsReceiving(int server, TimeSpan within) => false;
 
+    /// <summary>Reports the last stored configuration at a start, before the earlier ones are replayed.</summary>
+    void OnRecovered(Ensemble latest)
+    {
+    }
+
+    /// <summary>Logs, once, the addresses of a configuration that this server does not contact.</summary>
+    void WarnOfFormerAddresses(Ensemble ensemble)
+    {
+    }
+
     /// <summary>The addresses of these servers are those of this configuration from now on.</summary>
     void Update(Ensemble ensemble)
     {

@@ -17,6 +17,12 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     /// <summary>The HTTPS port of the first server.</summary>
     public int HttpPort { get; } = FreePorts.InARow(3);
 
+    /// <summary>The Akka.Remote port of the first server.</summary>
+    public int AkkaPort { get; } = FreePorts.InARow(3);
+
+    /// <summary>More options of <c>zab init</c>.</summary>
+    public string[] Options { get; init; } = [];
+
     public string Hosts => string.Join(',', Ids.Select(id => $"127.0.0.1:{ClientPort + id - 1}"));
 
     /// <summary>Starts a server's process from its arguments.</summary>
@@ -31,8 +37,11 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     public async Task StartAsync()
     {
         var (exitCode, output) = await ZabProcess.RunAsync(
-            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{FreePorts.InARow(3)}",
-            "--client-port", $"{ClientPort}", "--http-port", $"{HttpPort}", "--client", "app", "--client", "orders");
+        [
+            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{AkkaPort}",
+            "--client-port", $"{ClientPort}", "--http-port", $"{HttpPort}", "--client", "app", "--client", "orders",
+            .. Options,
+        ]);
         Assert.True(exitCode == 0, output);
         await Task.WhenAll(Ids.Select(StartAsync));
     }
@@ -51,12 +60,16 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
         var commands = MarkdownPage.Read("src/docs/operate/production.md").Text.Split('\n')
             .Select(line => line.Split(' ')).Where(words => words is ["zab", "create" or "acl", ..]).ToArray();
         Assert.NotEmpty(commands);
-        foreach (var words in commands)
-        {
-            var (exitCode, _, errors) = await InProcessCommand.RunAsync(
-                [.. words[1..], "--servers", Hosts, "--ca", PathOf("ca/ca.pem"), "--cert", PathOf("admin/admin.pem")]);
-            Assert.True(exitCode == 0, errors);
-        }
+        foreach (var words in commands) await RunAsync(words[1..]);
+    }
+
+    /// <summary>Runs a command as the superuser, and returns its output.</summary>
+    public async Task<string> RunAsync(params string[] words)
+    {
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync(
+            [.. words, "--servers", Hosts, "--ca", PathOf("ca/ca.pem"), "--cert", PathOf("admin/admin.pem")]);
+        Assert.True(exitCode == 0, errors);
+        return output;
     }
 
     /// <summary>Kills a server, unless it has exited.</summary>

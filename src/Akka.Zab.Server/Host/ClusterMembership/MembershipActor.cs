@@ -192,8 +192,11 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         _cluster.JoinSeedNodes(seeds);
     }
 
-    static Protocol.Member[] Others(PeerStatus status) =>
-        [.. status.Ensemble.Members.Where(member => member.Id != status.ServerId && member.Host.Length > 0)];
+    Protocol.Member[] Others(PeerStatus status) =>
+    [
+        .. status.Ensemble.Members.Where(member => member.Id != status.ServerId)
+            .Select(_server.Directory!.Locate).OfType<Protocol.Member>(),
+    ];
 
     async Task<Finding> ConcludeAsync(PeerStatus status, Cluster.Member[] lost)
     {
@@ -208,7 +211,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Checks whether the ensemble keeps its quorum while this server restarts.</summary>
-    static async Task<RestartChecked> CheckRestartAsync(ActorSystem system, PeerStatus status)
+    async Task<RestartChecked> CheckRestartAsync(ActorSystem system, PeerStatus status)
     {
         var (quorum, others) = (status.Ensemble.Quorum, Others(status));
         // If the quorum needs every server, waiting does not help.

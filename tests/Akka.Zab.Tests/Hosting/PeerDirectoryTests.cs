@@ -1,0 +1,118 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Tests.Hosting;
+
+/// <summary>
+/// Whom server 1 may contact. A port's last digit is the server's id, and its first the site. Nothing is sent.
+/// </summary>
+public sealed class PeerDirectoryTests : IDisposable
+{
+    private static readonly int[] Original = [11, 12, 13], Copy = [21, 22, 23];
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
+    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("zab", """
+        akka { loglevel = ERROR, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+        """);
+
+    public void Dispose()
+    {
+        _system.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Theory]
+    [InlineData(21, 12, 13)]
+    [InlineData(21, 22, 13)]
+    [InlineData(21, 22)]
+    public void A_copy_stays_apart_after_corrections_removals_and_restarts(params int[] corrected)
+    {
+        var directory = Start(Copy, [11, 12, 13, 14], Original);
+        Assert.Equal([22, 23], Contacts(directory));
+
+        directory.Update(Configuration(corrected));
+
+        Assert.Equal([22, 23], Contacts(directory));
+        Assert.Equal([22, 23], Contacts(Start(Copy, Original, corrected)));
+        Assert.Equal([22, 23], Contacts(Start(Copy, corrected)));
+    }
+
+    [Fact]
+    public void The_copy_of_a_server_that_is_no_member_stays_apart() =>
+        Assert.Equal([22, 23], Contacts(Start(Copy, [[12, 13]])));
+
+    [Fact]
+    public void An_empty_server_beside_copies_stays_apart()
+    {
+        var directory = Start(Copy);
+
+        directory.Update(Configuration(Original));
+
+        Assert.Equal([22, 23], Contacts(directory));
+    }
+
+    [Fact]
+    public void A_member_is_located_by_the_settings_or_nowhere() => Assert.Equal(
+        [21, 22, null],
+        Configuration(Original).Members.Select(Start([21, 22], Original).Locate).Select(one => one?.Port));
+
+    [Fact]
+    public void Only_a_call_from_the_original_ends_the_separation()
+    {
+        var directory = Start(Copy, Original);
+
+        directory.HasFound(2, PeerAt(22));
+        Assert.Equal([22, 23], Contacts(directory));
+
+        directory.HasFound(2, PeerAt(12));
+        Assert.Equal([12, 13, 22, 23], Contacts(directory));
+        Assert.Equal([12, 13, 22, 23], Contacts(Start(Copy, Original, [21, 12, 13])));
+    }
+
+    [Fact]
+    public void Settings_that_name_an_original_count_as_a_move()
+    {
+        Start(Copy, Original);
+
+        Assert.Equal([12, 13, 23], Contacts(Start([21, 12, 23], Original)));
+    }
+
+    [Fact]
+    public void A_file_that_could_not_be_written_is_written_with_the_next_configuration()
+    {
+        var obstacle = Directory.CreateDirectory(Path.Combine(_folder, "former-addresses.partial"));
+        var directory = Start(Copy, Original);
+        Assert.Equal([22, 23], Contacts(directory));
+
+        obstacle.Delete();
+        directory.Update(Configuration([21, 12, 13]));
+
+        Assert.Equal([22, 23], Contacts(Start(Copy, [[21, 12, 13]])));
+    }
+
+    private static Ensemble Configuration(int[] ports) => new(
+        [.. ports.Select(port => new Member(port % 10, MemberRole.Participant) { Host = "127.0.0.1", Port = port })],
+        version: 1);
+
+    private static int[] Contacts(PeerDirectory directory) =>
+    [
+        .. directory.Others.Values.Concat(directory.Elsewhere).Concat(Enumerable.Range(1, 4).Select(directory.Peer))
+            .Select(peer => ((IActorRef)peer).Path.Address.Port).OfType<int>().Distinct().Order(),
+    ];
+
+    private IActorRef PeerAt(int port) =>
+        _system.Provider.ResolveActorRef($"akka.tcp://zab@127.0.0.1:{port}/user/peer");
+
+    private PeerDirectory Start(int[] named, params int[][] stored)
+    {
+        var members = named.Select(port => $"{{ id = {port % 10}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
+        var directory = new PeerDirectory(_system, ZabSettings.Read(ConfigurationFactory.ParseString($$"""
+            akka.zab { server-id = 1, data-dir = "{{_folder.Escaped()}}", members = [{{string.Join(", ", members)}}] }
+            """)));
+        if (stored is [.., var latest]) directory.OnRecovered(Configuration(latest));
+        foreach (var ports in stored) directory.Update(Configuration(ports));
+        return directory;
+    }
+}
