@@ -42,6 +42,9 @@ internal sealed partial record ConnectString(IReadOnlyList<string> Servers, stri
         return new ConnectString(servers, Client.Chroot.Check(chroot.Length > 1 ? $"/{chroot[1..].TrimStart()}" : chroot));
     }
 
+    /// <summary>True if a connect string ends in a slash, which <see cref="Parse"/> drops.</summary>
+    public static bool EndsInSlash(string text) => Trim(text).EndsWith('/');
+
     /// <summary>A server of a connect string.</summary>
     /// <exception cref="ArgumentException">It is not one.</exception>
     public static DnsEndPoint ParseServer(string server)

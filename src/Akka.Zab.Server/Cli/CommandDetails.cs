@@ -278,8 +278,12 @@ internal static class CommandDetails
 
             Prune only subtrees that no application writes: queues, counters and job records go too. Ephemeral znodes,
             their ancestors, /zookeeper and the zab-keep of a remaining znode stay. After a conflict or an unreadable
-            znode, nothing is deleted. At the ensemble's root, a file that lacks more than half of the top-level
-            subtrees is refused without --whole-tree, also in a dry run. Pruning keeps all paths in memory.
+            znode, nothing is deleted. Pruning keeps all paths in memory.
+
+            At the ensemble's root, a file that lacks more than half of the top-level subtrees is refused without
+            --whole-tree, also in a dry run. Subtrees that it lacks, and in which nothing can be deleted, do not count.
+            The same holds at the root of a chroot if the chroot ends in a slash or --to / moves the file's root, but
+            only if at least two of the deleted subtrees have children.
 
             An import of several transactions deletes last, so quotas need room for the old and new znodes together. A
             quota is checked in advance only if you may read it, or create children of its znode.

@@ -9,6 +9,7 @@ public sealed class DeploymentTests(DeploymentTests.Server server)
     : IClassFixture<DeploymentTests.Server>, IAsyncLifetime
 {
     private const string Deploy = "--data-only --overwrite --prune --yes";
+    private const string Applications = "/p /p/a /p/a/x /p/b /p/b/x";
 
     private ZabClient Client => server.Client;
 
@@ -29,6 +30,9 @@ public sealed class DeploymentTests(DeploymentTests.Server server)
     [InlineData("/a /b", "/app /app/port", "--to /", "2 of its 2")]
     [InlineData("/a /b /c /d! /e!", "/ /c /new /other", "", "2 of its 3")]
     [InlineData("/a /a/data /a/lock!", "/", "", "1 of its 1 top-level subtrees: /a.")]
+    [InlineData("/a /b /c /c/lock! /d /d/e /d/e/host!", "/ /port", "", "2 of its 2 top-level subtrees: /a, /b.")]
+    [InlineData("/a /c /c/lock! /c/zab-keep", "/", "--dry-run", "1 of its 1")]
+    [InlineData("/a /zab-keep", "/", "", "1 of its 1")]
     public async Task A_prune_of_most_top_level_subtrees_is_refused(string tree, string file, string flags, string text)
     {
         await CreateAsync(tree);
@@ -45,6 +49,7 @@ public sealed class DeploymentTests(DeploymentTests.Server server)
     [InlineData("/a /a/old /b /b/old", "/ /a /b", "", "/a /b", null)]
     [InlineData("/a /a/lock!", "/ /b", "", "/a /a/lock! /b", null)]
     [InlineData("/a /a/b /a/c", "/a", "", "/a", null)]
+    [InlineData("/a /a/lock! /b", "/ /a", "", "/a /a/lock!", "1 of its 2 top-level subtrees: /b.")]
     public async Task Another_prune_runs_and_names_the_top_level_subtrees_that_it_deletes(
         string tree, string file, string flags, string after, string? warning)
     {
@@ -54,6 +59,55 @@ public sealed class DeploymentTests(DeploymentTests.Server server)
 
         Assert.Equal((0, after), (code, await PathsAsync()));
         Assert.Equal(warning is not null, errors.Contains(warning ?? "top-level", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(Applications, "/p/", "/ /port", "", "ends in a slash")]
+    [InlineData(Applications, "/p/ \r\n", "/ /port", "--dry-run", "ends in a slash")]
+    [InlineData(Applications, "/p/", "/ /port", "--to / --json", "ends in a slash")]
+    [InlineData(Applications, "/p", "/app /app/port", "--to /", "variable in --to")]
+    [InlineData(Applications + " /p/b/y! /p/c /p/c/lock! /p/d /p/d/host!", "/p/", "/", "", "ends in a slash")]
+    public async Task A_prune_of_the_applications_in_a_chroot_is_refused_if_a_variable_seems_unset(
+        string tree, string chroot, string file, string flags, string cause)
+    {
+        await CreateAsync(tree);
+
+        var (code, _, errors) = await ImportAsync(file, $"{Deploy} {flags}", server.Address + chroot);
+
+        Assert.Equal((1, tree), (code, await PathsAsync()));
+        Assert.All(["chroot /p,", "2 of its 2", cause, "--whole-tree"], part => Assert.Contains(part, errors));
+    }
+
+    [Theory]
+    [InlineData("/p//", "/"), InlineData("//p", "/"), InlineData("//", "/"), InlineData("/", "/")]
+    [InlineData("/p", "//"), InlineData("", "/p/")]
+    public async Task Other_traces_of_unset_variables_change_nothing(string chroot, string to)
+    {
+        await CreateAsync(Applications);
+
+        var (code, _, _) = await ImportAsync("/ /port", $"{Deploy} --to {to}", server.Address + chroot);
+
+        Assert.Equal((1, Applications), (code, await PathsAsync()));
+    }
+
+    [Theory]
+    [InlineData(Applications, "/p/", "/ /c", "--whole-tree", "/p /p/c", true)]
+    [InlineData(Applications + " /p/c /p/d", "/p/", "/ /c /d", "", "/p /p/c /p/d", true)]
+    [InlineData(Applications, "/p", "/ /c", "", "/p /p/c", false)]
+    [InlineData(Applications, "/p", "/ /c", "--to /", "/p /p/c", false)]
+    [InlineData(Applications, "/", "/p", "", "/p", false)]
+    [InlineData("/p /p/a /p/a/x /p/b", "/p/", "/ /c", "", "/p /p/c", false)]
+    [InlineData("/p /p/a /p/a/x /p/b /p/b/y!", "/p/", "/", "", "/p /p/b /p/b/y!", false)]
+    [InlineData("/p /p/a /p/b", "/p", "/app /app/c", "--to /", "/p /p/c", false)]
+    public async Task Another_prune_in_a_chroot_runs(
+        string tree, string chroot, string file, string flags, string after, bool warns)
+    {
+        await CreateAsync(tree);
+
+        var (code, _, errors) = await ImportAsync(file, $"{Deploy} {flags}", server.Address + chroot);
+
+        Assert.Equal((0, after), (code, await PathsAsync()));
+        Assert.Equal(warns, errors.Contains("top-level", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -23,6 +23,8 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
     private readonly Server _server = new();
     private ZabClient _super = null!;
 
+    private static int Seeds => int.Parse(Environment.GetEnvironmentVariable("ZAB_IMPORT_SEEDS") ?? "60");
+
     private string FilePath => Path.Combine(_server.Folder, "deployment.json");
 
     public async Task InitializeAsync()
@@ -46,7 +48,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
     public async Task A_deployment_and_its_way_back_touch_only_what_they_show()
     {
         var failures = new List<string>();
-        for (var seed = 0; seed < int.Parse(Environment.GetEnvironmentVariable("ZAB_IMPORT_SEEDS") ?? "60"); seed++)
+        for (var seed = 0; seed < Seeds; seed++)
         {
             output.WriteLine($"seed {seed}");
             var deployment = new RandomDeployment(seed);
@@ -59,6 +61,33 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.Equal(["by point", "by zxid", "interrupted", "raced", "refused", "shell"], _reached.Order());
     }
 
+    [Fact]
+    public async Task An_unset_variable_does_not_delete_most_applications()
+    {
+        var outcomes = new HashSet<(bool IsInChroot, PruneOutcome)>();
+        for (var seed = 0; seed < 2 * Seeds; seed++)
+        {
+            foreach (var name in (await _super.GetChildrenAsync("/")).Names.Except(["zookeeper"]))
+                await RemoveAsync($"/{name}");
+            var (it, setUp) = (new RandomRootPrune(seed), _super.Transaction());
+            foreach (var path in it.Tree.Except(["/"]))
+                setUp.Create(path, [], path.EndsWith('!') ? CreateMode.Ephemeral : CreateMode.Persistent);
+            await setUp.CommitAsync();
+            await File.WriteAllBytesAsync(FilePath, it.ToJson());
+
+            var (code, text) = await RunAsync(_server.Address + it.TypedChroot, ["import", FilePath, .. it.Flags]);
+
+            var outcome = code != 0 ? PruneOutcome.Refused
+                : text.Contains("warning: This prune", StringComparison.Ordinal) ? PruneOutcome.Warned
+                : PruneOutcome.Silent;
+            Assert.Equal((seed, it.Outcome), (seed, outcome));
+            Assert.Equal(it.After.Union(["/"]).Order(StringComparer.Ordinal), (await ReadAsync()).Keys);
+            outcomes.Add((it.Root != "/", outcome));
+        }
+
+        Assert.Equal(2 * Enum.GetValues<PruneOutcome>().Length, outcomes.Count);
+    }
+
     private async Task CheckAsync(RandomDeployment it)
     {
         var before = await SetUpAsync(it);
@@ -67,7 +96,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
         string[] import = ["import", FilePath, .. it.Flags];
 
         var start = await NowAsync();
-        var preview = await RunAsync(_server.Address + it.Chroot, [.. import, "--dry-run"]);
+        var preview = await RunAsync(_server.Address + it.TypedChroot, [.. import, "--dry-run"]);
         Assert.False(await HasWritesAsync(start), "A dry run has written.");
         if (preview.Code == 0 && !it.Has("--json")) AssertShowsEveryChange(preview.Text, it.Chroot, before, wanted);
 
@@ -78,7 +107,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
         }
         var first = await InterruptAsync(it, import, atTransaction: it.OneOf(0, 0, 3, 4, 5, 6, 7));
         var isPartial = first.Code is null && await HasWritesAsync(start);
-        var last = first.Code is null ? await RunAsync(_server.Address + it.Chroot, import) : first;
+        var last = first.Code is null ? await RunAsync(_server.Address + it.TypedChroot, import) : first;
         if (isPartial) _reached.Add("interrupted");
         if (last.Code != 0)
         {
@@ -117,7 +146,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
     {
         await RemoveAsync(ZnodePath.Quotas + it.Team);
         var (path, hasWritten) = (it.OneOf([.. it.Before.Keys]) + it.OneOf("", "/raced"), false);
-        var (code, _) = await RunAsync(_server.Address + it.Chroot, import, text =>
+        var (code, _) = await RunAsync(_server.Address + it.TypedChroot, import, text =>
         {
             if (hasWritten || !(hasWritten = text.Contains("To go back", StringComparison.Ordinal))) return;
             Task.Run(() => before.ContainsKey(path) ? (Task)_super.SetDataAsync(path, []) : CreateAsync(path)).Wait();
@@ -134,7 +163,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
     {
         // The proxy can lose the answer to mntr, on which the ACLs at another path depend.
         if (atTransaction == 0 || (it.Has("--to") && !it.Has("--data-only")))
-            return await RunAsync(_server.Address + it.Chroot, import);
+            return await RunAsync(_server.Address + it.TypedChroot, import);
         await using var proxy = FaultyProxy.Start(_server.Address);
         using var interruption = new CancellationTokenSource();
         _ = proxy.StallAt(frame =>
@@ -145,7 +174,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
             return false;
         });
         var address = $"127.0.0.1:{proxy.Port}";
-        var (code, text) = await RunAsync(address + it.Chroot, import, null, interruption.Token);
+        var (code, text) = await RunAsync(address + it.TypedChroot, import, null, interruption.Token);
         return (code, text.Replace(address, _server.Address, StringComparison.Ordinal));
     }
 

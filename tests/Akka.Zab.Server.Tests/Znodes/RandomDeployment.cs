@@ -37,6 +37,11 @@ internal sealed class RandomDeployment
             .. FileRoot == target ? [] : (string[])["--to", target],
             .. User is null ? [] : (string[])["--auth", $"{User}:secret"],
         ];
+        TypedChroot = seed % 2 == 0 ? Chroot : $"{Chroot}/";
+        if (Chroot != Root || (TypedChroot == Chroot && FileRoot == target)) return;
+        var deleted = Before.Keys.Except(Apply(Before, prunes: true).Keys);
+        if (RandomRootPrune.Expect(Root, [.. Before.Keys], File.Keys, [.. deleted]) == PruneOutcome.Refused)
+            Flags = [.. Flags, "--whole-tree"];
     }
 
     /// <summary>The parent of the subtree, which also has other children.</summary>
@@ -47,6 +52,9 @@ internal sealed class RandomDeployment
     public string? User { get; }
 
     public string Chroot { get; }
+
+    /// <summary>The chroot in the connection string, which may end in a slash.</summary>
+    public string TypedChroot { get; }
 
     public string[] Flags { get; }
 
