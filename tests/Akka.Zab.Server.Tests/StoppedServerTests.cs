@@ -154,6 +154,37 @@ public sealed class StoppedServerTests : IDisposable
     }
 
     [Fact]
+    public async Task Begin_keeps_the_current_data_beside_older_damaged_files()
+    {
+        var (plan, older) = (Plan(Both), new ZnodeTree(ZnodeTree.Empty.State with { LastZxid = Zxid.Of(1, 0) }));
+        await using (var stored = await StoredData.OpenAsync(plan.Config, installs: true))
+            await stored.ImportAsync(StoredData.WithImportedMembers(older, Wiring.Ensemble(plan.Settings)), 1, 1);
+        var aside = Path.Combine(_folder, "aside");
+        Directory.Move(Data, aside);
+        await StoreAsync();
+        Directory.Move(aside, Path.Combine(Data, "damaged-20260101T000000Z"));
+
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync(Line("begin --yes", Both));
+
+        Assert.Equal((0, VoteState.Begins), (exitCode, Read().Vote));
+        Assert.DoesNotContain("readable part", output + errors);
+    }
+
+    [Theory]
+    [InlineData("journal"), InlineData("snapshots")]
+    public async Task The_data_folder_is_not_migrated_if_one_store_is_in_another_database(string store)
+    {
+        await StoreAsync();
+        var target = Path.Combine(_folder, "zookeeper");
+        var settings = $"{Both}, {store}.connection-string = \"Data Source={_folder.Escaped()}/outside.db\"";
+
+        var result = await InProcessCommand.RunAsync([.. Line("migrate to-zookeeper", settings), target]);
+
+        Assert.Equal((ExitCode.Refused, false), (result.ExitCode, Directory.Exists(target)));
+        Assert.Contains("a database of its own", result.Errors);
+    }
+
+    [Fact]
     public async Task A_restore_skips_the_epochs_and_sequence_numbers_that_it_is_told_to()
     {
         await InProcessCommand.RunAsync(Line("restore --epoch-jump 5 --sequence-jump 70", Both));

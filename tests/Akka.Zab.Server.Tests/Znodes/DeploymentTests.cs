@@ -110,6 +110,25 @@ public sealed class DeploymentTests(DeploymentTests.Server server)
         Assert.Equal(warns, errors.Contains("top-level", StringComparison.Ordinal));
     }
 
+    [Fact, Trait("Tier", "System")]
+    public async Task An_import_whose_only_reply_is_lost_may_have_taken_effect()
+    {
+        await using var proxy = FaultyProxy.Start(server.Address);
+        _ = proxy.LoseReply(_ =>
+        {
+            if (Client.ExistsAsync("/app").Result is null) return false;
+            // A client that could reconnect would learn the result.
+            proxy.Become(Fault.Reset);
+            return true;
+        });
+
+        var (code, _, errors) = await ImportAsync("/app /app/port", Deploy, $"127.0.0.1:{proxy.Port}");
+
+        Assert.Equal((1, "/app /app/port"), (code, await PathsAsync()));
+        Assert.Contains("The import may have taken effect", errors);
+        Assert.DoesNotContain("Nothing was changed", errors);
+    }
+
     [Fact]
     public async Task A_dry_run_overrides_the_confirmation()
     {

@@ -84,6 +84,20 @@ public sealed class RefusedCommandTests(DeploymentTests.Server server)
     }
 
     [Fact]
+    public async Task An_undo_keeps_a_later_value_that_an_ACL_hides_from_the_history()
+    {
+        var undone = (await _client.SetDataAsync("/app/port", [3])).ModifiedZxid;
+        await _client.SetAclAsync("/app/port", Acl.Creator);
+        var hidden = (await _client.SetDataAsync("/app/port", [4])).ModifiedZxid;
+        await _client.SetAclAsync("/app/port", Acl.Open);
+
+        var (code, output, errors) = await InProcessCommand.RunAsync(Words($"undo 0x{undone:x} --yes"));
+
+        Assert.Equal((1, hidden), (code, (await _client.GetDataAsync("/app/port")).Stat.ModifiedZxid));
+        Assert.Contains($"changed by zxid 0x{hidden:x}", output + errors);
+    }
+
+    [Fact]
     public async Task An_ACL_that_the_servers_would_refuse_is_found_before_the_import()
     {
         WriteFile("ip:nowhere:r");
