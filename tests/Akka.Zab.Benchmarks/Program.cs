@@ -27,6 +27,7 @@ const string usage = """
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       leases [COUNT=1000]                        the time for that many leases to change their owner
+      lock-names [PER-SECOND=2000] [MINUTES=2]   the tree's size and a bystander's writes, with a lock for each order
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
       waiters [COUNT...]                         client allocations for that many waiters on one lock
@@ -66,6 +67,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["leases", .. var rest] when rest.Length <= 1:
             await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));
+            return 0;
+        case ["lock-names", .. var rest] when rest.Length <= 2:
+            await InFolderAsync(work => LockNamesBenchmark.RunAsync(Number(rest, 0, 2000), Number(rest, 1, 2), work));
             return 0;
         case ["partitions", .. var rest] when rest.Length <= 2:
             await InFolderAsync(new PartitionsBenchmark(Number(rest, 0, 5000), Number(rest, 1, 50)).RunAsync);

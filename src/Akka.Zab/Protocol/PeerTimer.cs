@@ -30,6 +30,9 @@ internal enum PeerTimer
     /// <summary>Leading: delete the container and TTL znodes that are due.</summary>
     Reap,
 
+    /// <summary>Leading: the last round of <see cref="Reap"/> may have left some.</summary>
+    ReapMore,
+
     /// <summary>Leading: the server is about to stop, and no follower has caught up in time.</summary>
     TransferTimeout,
 

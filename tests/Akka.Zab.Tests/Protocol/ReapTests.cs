@@ -49,7 +49,65 @@ public class ReapTests : LeaderTest
         Assert.False(Journal.HasMessages);
     }
 
+    [Fact]
+    public void A_full_round_is_soon_followed_by_the_next_and_then_the_interval_applies_again()
+    {
+        ServeWithEmptyContainers(25_000);
+
+        Assert.Equal([0, 10_000, 10_000, 5_000], new[] { 4, 1, 1, 1 }.Select(DeletedAfter));
+
+        Submit(Self, new Create("/c", null, Acl.Open, CreateMode.Container), Create("/c/x"), new Delete("/c/x"));
+        Commit();
+        Assert.Equal([0, 1], new[] { 2, 1 }.Select(DeletedAfter));
+    }
+
+    [Fact]
+    public void A_stalled_journal_collects_no_deletions_and_waiting_writes_displace_none()
+    {
+        ServeWithEmptyContainers(25_000);
+        Submit(Self, [.. Enumerable.Range(0, 20).Select(static i => Create($"/large{i}", 900_000))]);
+        Submit(Self, [.. Enumerable.Range(0, 10_000).Select(static i => Create($"/small{i}"))]);
+        var writes = Status().WaitingWrites;
+
+        for (var second = 0; second < 15; second++)
+            Time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(writes + 10_000, Status().WaitingWrites);
+        Assert.Equal([10_000, 10_000, 5_000], new[] { 0, 1, 1 }.Select(DeletedAfter));
+    }
+
     private AppendBatch? appended;
+
+    private void ServeWithEmptyContainers(int count)
+    {
+        // The probes send no heartbeats, so the ticks outlast the test.
+        Settings = Settings with
+        {
+            Tick = TimeSpan.FromMinutes(1),
+            ReapInterval = TimeSpan.FromSeconds(5),
+            MaxNeverUsed = TimeSpan.FromSeconds(1),
+        };
+        Elect();
+        Serve(1);
+        Submit(Self, new OpenSession(Session, Secret, 3_600_000));
+        Submit(Self, [.. Enumerable.Range(0, count).Select(i => Create($"/{i}") with { Mode = CreateMode.Container })]);
+        DeletedAfter(0);
+    }
+
+    private int DeletedAfter(int seconds)
+    {
+        Time.Advance(TimeSpan.FromSeconds(seconds));
+        var deleted = 0;
+        while (Journal.HasMessages)
+        {
+            var batch = Given<AppendBatch>().Batch;
+            deleted += TxnCodec.Decode(batch).Count(static txn => txn.Body is DeleteTxn);
+            MakeDurable();
+            Acknowledge(1, batch.LastZxid);
+        }
+
+        return deleted;
+    }
 
     private void Commit()
     {

@@ -34,6 +34,9 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
     /// <summary>About how many bytes wait, with those behind a sync.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The number of waiting deletions of container and TTL znodes.</summary>
+    public int Reaps { get; private set; }
+
     public void Add(in OriginWrite write)
     {
         var bytes = SizeOf(write.Operation);
@@ -44,6 +47,8 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
         }
 
         Bytes += bytes;
+        if (write.Operation is Reap)
+            Reaps++;
         arrived.Enqueue(write);
     }
 
@@ -77,6 +82,8 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
                 || (write.Operation is Sync && line.Waiting.Count == 0))
             {
                 Bytes -= SizeOf(write.Operation);
+                if (write.Operation is Reap)
+                    Reaps--;
                 return true;
             }
 
