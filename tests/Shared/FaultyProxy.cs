@@ -124,6 +124,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
         try
         {
+            client.NoDelay = server.NoDelay = true;
             await server.ConnectAsync(_host, _port);
             await Task.WhenAny(PumpAsync(client, server, isRequest: true), PumpAsync(server, client, isRequest: false));
         }
@@ -133,7 +134,8 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
         lock (_lock)
         {
-            Close(client);
+            // A reset could discard the server's last reply.
+            if (_sockets.Remove(client)) client.Dispose();
             Close(server);
         }
     }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client;
 
@@ -23,6 +24,8 @@ internal sealed class WatchHub(TimeProvider time)
     private int _eventReaders;
     private volatile ConnectionState _state = ConnectionState.Disconnected;
     private long _lastZxid;
+    private long _stateSince;
+    private volatile bool _wasDisconnected;
 
     /// <summary>The clock for the waits of recipes, which like .NET's timers need not count sleep.</summary>
     public TimeProvider Time => time is BootClock ? TimeProvider.System : time;
@@ -32,6 +35,9 @@ internal sealed class WatchHub(TimeProvider time)
 
     /// <summary>The state of the connection, as last told.</summary>
     public ConnectionState State => _state;
+
+    /// <summary>The time since <see cref="State"/> last changed.</summary>
+    public TimeSpan TimeInState => Time.GetElapsedTime(Volatile.Read(ref _stateSince));
 
     /// <summary>The highest zxid that the client has seen: whatever it asks for later has a higher one.</summary>
     public long LastZxid
@@ -84,6 +90,17 @@ internal sealed class WatchHub(TimeProvider time)
         {
             Interlocked.Decrement(ref _eventReaders);
         }
+    }
+
+    /// <summary>
+    /// Lets the cleanup of an ended attempt continue. If an outage may have ended it, the next attempts wait for the
+    /// cleanup, or they would take its node for a holder. The connection can be back before the cleanup starts.
+    /// </summary>
+    public void CleanUp(Task cleanup)
+    {
+        if (State == ConnectionState.Disconnected || (_wasDisconnected && TimeInState < Lease.SessionTimeout))
+            Outage.Defer(cleanup);
+        else cleanup.Forget();
     }
 
     /// <summary>Nothing more comes.</summary>
@@ -191,6 +208,8 @@ internal sealed class WatchHub(TimeProvider time)
         lock (_lock)
         {
             Reason = reason;
+            Volatile.Write(ref _stateSince, Time.GetTimestamp());
+            _wasDisconnected |= state == ConnectionState.Disconnected;
             _state = state;
             Publish(new ConnectionStateChanged(state));
             Flush();

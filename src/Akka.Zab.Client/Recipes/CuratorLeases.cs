@@ -40,7 +40,7 @@ internal sealed class CuratorLeases(ZabClient zab, string path, int permits)
         }
         finally
         {
-            _mutex.LeaveAsync(turn.WaitNode).Forget();
+            zab.Hub.CleanUp(_mutex.LeaveAsync(turn.WaitNode));
         }
     }
 }

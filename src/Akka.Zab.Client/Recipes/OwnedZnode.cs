@@ -41,7 +41,7 @@ internal sealed class OwnedZnode(ZabClient zab, string path, long? createdZxid =
         }
         catch (Exception e) when (e is SessionExpiredException or OperationCanceledException)
         {
-            if (hasUniqueName && e is OperationCanceledException) UndoAsync().Forget();
+            if (hasUniqueName && e is OperationCanceledException) zab.Hub.CleanUp(UndoAsync());
             else zab.Hub.Outage.Defer(UndoAsync());
             throw;
         }

@@ -12,7 +12,7 @@ internal sealed class SemaphoreQueue(ZabClient zab, string path, int permits)
 
     public async Task<Hold?> TakeAsync(Deadline deadline)
     {
-        if (await TakePermitAsync(deadline).ConfigureAwait(false) is not { } permit) return null;
+        if (await TakePermitAsync(deadline).ConfigureAwait(false) is not ({ } permit, var leaving)) return null;
         string? lease = null;
         try
         {
@@ -25,14 +25,16 @@ internal sealed class SemaphoreQueue(ZabClient zab, string path, int permits)
         }
         catch
         {
-            Permit.DeleteAsync(zab, _given.Nodes.PathOf(permit.WaitNode), lease).Forget();
+            zab.Hub.CleanUp(leaving);
+            zab.Hub.CleanUp(Permit.DeleteAsync(zab, _given.Nodes.PathOf(permit.WaitNode), lease));
             throw;
         }
         await deadline.FinishAsync(_given.Nodes.LeaveAsync(permit.WaitNode)).ConfigureAwait(false);
         return null;
     }
 
-    private async Task<Turn?> TakePermitAsync(Deadline deadline)
+    /// <summary>Returns the permit, or null, and the deletion of the waiter's node, which may be in flight.</summary>
+    private async Task<(Turn? Permit, Task Leaving)> TakePermitAsync(Deadline deadline)
     {
         // A wrong permit count fails before the wait.
         await _given.ReadAsync(deadline.Token).ConfigureAwait(false);
@@ -45,13 +47,13 @@ internal sealed class SemaphoreQueue(ZabClient zab, string path, int permits)
         }
         catch
         {
-            _waiting.LeaveAsync(turn.WaitNode).Forget();
+            zab.Hub.CleanUp(_waiting.LeaveAsync(turn.WaitNode));
             throw;
         }
         var leaving = _waiting.LeaveAsync(turn.WaitNode);
         if (permit is null) await deadline.FinishAsync(leaving).ConfigureAwait(false);
         else leaving.Forget();
-        return permit;
+        return (permit, leaving);
     }
 
     /// <summary>Waits until a node is the first in the queue. False if no permit is left after the timeout.</summary>

@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class SessionSource
 {
     // A connect function does not say that every server has failed. This is long enough to try a second server.
-    private static readonly TimeSpan MinConnectTime = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan MinConnectTime = TimeSpan.FromSeconds(3);
 
     private readonly Func<CancellationToken, ValueTask<ZabClient>> _clients;
     private volatile ZabClient? _latest;

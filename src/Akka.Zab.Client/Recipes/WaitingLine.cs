@@ -79,7 +79,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         }
         catch
         {
-            LeaveAsync(mine.WaitNode).Forget();
+            _zab.Hub.CleanUp(LeaveAsync(mine.WaitNode));
             throw;
         }
     }

@@ -90,7 +90,8 @@ public sealed class ZabMutex
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <returns>The hold, or null if the lock is held by another.</returns>
     /// <remarks>
-    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists. After the
+    /// timeout, a call waits once for a reconnect: until 3 s after the disconnect, or half of the session timeout.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.

@@ -38,11 +38,14 @@ internal sealed class RecipeBench : IAsyncDisposable
 
     public Recipe Recipe { get; private set; } = null!;
 
-    public static async Task<RecipeBench> StartAsync(Ensembles ensembles, string name, Form form, Via via = Via.Wire)
+    private CutLink? Link { get; init; }
+
+    public static async Task<RecipeBench> StartAsync(
+        Ensembles ensembles, string name, Form form, Via via = Via.Wire, CutLink? link = null)
     {
         var root = await ensembles.RootAsync(via);
         var row = RecipeTable.Rows.Single(row => row.Name == name);
-        var bench = new RecipeBench(ensembles, via, root, row, await ensembles.ConnectAsync(via, root));
+        var bench = new RecipeBench(ensembles, via, root, row, await ensembles.ConnectAsync(via, root)) { Link = link };
         if (form == Form.Sessions) await bench._sessions.GetAsync();
         bench.Source = form == Form.Sessions ? bench._sessions : await bench.ConnectAsync(CancellationToken.None);
         bench.Recipe = await row.CreateAsync(bench.Source);
@@ -136,6 +139,7 @@ internal sealed class RecipeBench : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _connectFailure, null) is { } failure) throw failure;
         var options = DenyOpenServer.Options with { AttemptTimeout = OneServer.Patience };
+        if (Link is not null) return Client = await Link.ConnectAsync(Relay, _root, options);
         return Client = _via == Via.Akka
             ? await _ensembles.ConnectAsync(_via, _root)
             : await ZabClient.ConnectAsync(Relay.Address + _root, options, cancellationToken);

@@ -30,6 +30,9 @@ internal sealed record RecipeRow(string Name, Type[] Types, Func<dynamic, Task<R
     /// <summary>Reads what a completed call has stored of its <see cref="Call.Data"/>; null if it takes none.</summary>
     public Func<Round, Call, Task<byte[]?>>? StoredAsync { get; init; }
 
+    /// <summary>Creates the recipe, and tries to acquire it without waiting; null if it has no such call.</summary>
+    public Func<dynamic, Task<IAsyncDisposable?>>? TryAsync { get; init; }
+
     /// <summary>True if a call runs <see cref="Call.UserCode"/>.</summary>
     public bool RunsUserCode { get; init; }
 

@@ -17,23 +17,39 @@ internal static partial class RecipeTable
 
     private static IEnumerable<RecipeRow> Locks()
     {
-        yield return Exclusive("mutex", static from => new ZabMutex(from, Path), MutexAsync);
-        yield return Exclusive("re-entrant mutex", static from => new ZabMutex(from, Path, true), MutexAsync);
-        yield return Exclusive("writer", SharedLock, static async (it, token) => await it.AcquireExclusiveAsync(token));
-        yield return Exclusive("upgrade", SharedLock, UpgradeAsync);
+        yield return Exclusive("mutex", static from => new ZabMutex(from, Path), MutexAsync) with
+        {
+            TryAsync = static async from => await new ZabMutex(from, Path).TryAcquireAsync(),
+        };
+        yield return Exclusive("re-entrant mutex", static from => new ZabMutex(from, Path, true), MutexAsync) with
+        {
+            TryAsync = static async from => await new ZabMutex(from, Path, true).TryAcquireAsync(),
+        };
+        yield return Exclusive(
+            "writer", SharedLock, static async (it, token) => await it.AcquireExclusiveAsync(token)) with
+        {
+            TryAsync = static async from => await new ZabSharedLock(from, Path).TryAcquireExclusiveAsync(),
+        };
+        yield return Exclusive("upgrade", SharedLock, UpgradeAsync) with
+        {
+            TryAsync = static async from => await new ZabSharedLock(from, Path).TryAcquireUpgradeableAsync(),
+        };
         yield return Row("reader", SharedLock, static async (it, call) => await it.AcquireSharedAsync(call.Token)) with
         {
             BlockAsync = static async round => Release(await SharedLock(round.Other).AcquireExclusiveAsync()),
+            TryAsync = static async from => await new ZabSharedLock(from, Path).TryAcquireSharedAsync(),
         };
         yield return Exclusive(
             "semaphore", static from => new ZabSemaphore(from, Path, 1),
-            static async (it, token) => await it.AcquireAsync(token));
-        yield return Row(
-            "multi-lock", static from => new ZabMultiLock(from, (string[])[Path + "/a", Path + "/b"]),
-            static async (it, call) => await it.AcquireAsync(call.Token)) with
+            static async (it, token) => await it.AcquireAsync(token)) with
+        {
+            TryAsync = static async from => await new ZabSemaphore(from, Path, 1).TryAcquireAsync(),
+        };
+        yield return Row("multi-lock", MultiLock, static async (it, call) => await it.AcquireAsync(call.Token)) with
         {
             IsExclusive = true,
             BlockAsync = static async round => Release(await new ZabMutex(round.Other, Path + "/b").AcquireAsync()),
+            TryAsync = static async from => await MultiLock((object)from).TryAcquireAsync(),
         };
         yield return Exclusive(
             "mutex with a timeout", static from => new ZabMutex(from, Path),
@@ -204,6 +220,8 @@ internal static partial class RecipeTable
     }
 
     private static ZabSharedLock SharedLock(dynamic from) => new ZabSharedLock(from, Path);
+
+    private static ZabMultiLock MultiLock(dynamic from) => new ZabMultiLock(from, (string[])[Path + "/a", Path + "/b"]);
 
     private static ZabElection Election(dynamic from) => new ZabElection(from, Path, "candidate");
 

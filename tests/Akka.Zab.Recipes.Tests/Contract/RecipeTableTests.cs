@@ -22,6 +22,8 @@ public sealed class RecipeTableTests
                 Assert.Contains(rows, static row => row.StoredAsync is not null);
             if (parameters.Exists(static parameter => parameter.Name is "work" or "change" or "health"))
                 Assert.Contains(rows, static row => row.RunsUserCode);
+            if (type.GetMethods().Any(static method => method.Name.StartsWith("TryAcquire", StringComparison.Ordinal)))
+                Assert.Contains(rows, static row => row.TryAsync is not null);
         });
     }
 }
