@@ -43,6 +43,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     private readonly bool _isUnordered;
     private readonly bool _isPersistent;
     private volatile bool _isChrootSeen;
+    private Func<ClientContext, ISessionHost>? _startHost;
 
     private ZabClient(ISessionHost host, ClientContext context, bool isUnordered = false, bool isPersistent = false)
     {
@@ -76,7 +77,12 @@ public sealed partial class ZabClient : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _host.Run(static machine => machine.Close());
-        await _hub.Ended.Task.WaitAsync(TimerDelay.OrNever(_options.AttemptTimeout), _hub.Time)
+        await EndWithinAsync(_options.AttemptTimeout).ConfigureAwait(false);
+    }
+
+    private async Task EndWithinAsync(TimeSpan timeout)
+    {
+        await _hub.Ended.Task.WaitAsync(TimerDelay.OrNever(timeout), _hub.Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Abandon();
     }

@@ -23,8 +23,12 @@ namespace Akka.Zab.Client;
 /// <para>
 /// Without a session, a wait that has no timeout goes on. A lock's timeout allows at least 3 s for connecting. Other
 /// calls throw the connect function's exception, normally <see cref="OperationTimeoutException"/> after
-/// <see cref="ZabClientOptions.ConnectTimeout"/>. Servers that were down themselves keep the previous session for
-/// another session timeout, so what it held becomes free only then.
+/// <see cref="ZabClientOptions.ConnectTimeout"/>.
+/// </para>
+/// <para>
+/// Servers that were down or stalled themselves still have a session that ended without them. It is closed once the
+/// next one is open, with attempts for one session timeout. Until then it keeps what it held, so a first try of such a
+/// lock can return null.
 /// </para>
 /// <para>
 /// If the first attempt to connect fails or takes 10 s, the reason is written to standard error, once.
@@ -45,6 +49,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     private Task<ZabClient>? _connecting;
     private bool _hasTried;
     private Task? _closed;
+    private ZabClient[] _closers = [];
 
     /// <summary>Creates sessions over ZooKeeper's protocol. The first is opened when it is needed.</summary>
     /// <param name="connectString">A connect string, such as <c>host1:2181,host2:2181,host3:2181/app</c>.</param>
@@ -145,6 +150,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
                 await WarnUnlessOpenedAsync(opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var client = await opening.ConfigureAwait(false);
             client.Hub.Outage.ExpectSuccessor();
+            // An attempt that reaches a stalled server would only renew the old session, so it waits for the new one.
+            if (IsAlive(client) && Last?.CloseIfGivenUp() is { } closer)
+                _closers = [.. _closers.Where(IsAlive), closer];
             lock (_lock)
             {
                 _client = client;
@@ -172,7 +180,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         await _stop.CancelAsync().ConfigureAwait(false);
         if (connecting is not null)
             await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (Last is { } client) await client.DisposeAsync().ConfigureAwait(false);
+        // A closer that stopped after its handshake would have renewed the old session.
+        var clients = _closers.Append(Last).OfType<ZabClient>();
+        await Task.WhenAll(clients.Select(static client => client.DisposeAsync().AsTask())).ConfigureAwait(false);
         _stop.Dispose();
     }
 

@@ -55,7 +55,7 @@ public sealed class Ensembles : IAsyncLifetime
         {
             _users++;
             _member ??= await StartMemberAsync(Inherits);
-            if (HasZooKeeper && _zooKeeper is null) await StartZooKeeperAsync();
+            if (HasZooKeeper) _zooKeeper ??= await StartZooKeeperAsync();
         }
         finally
         {
@@ -133,17 +133,19 @@ public sealed class Ensembles : IAsyncLifetime
         }
     }
 
-    private static async Task StartZooKeeperAsync()
+    /// <summary>Starts an Apache ZooKeeper that knows <see cref="Login"/>, with more lines in its zoo.cfg.</summary>
+    internal static async Task<(ZooKeeperProcess, string Address, string Folder)> StartZooKeeperAsync(string more = "")
     {
         var (port, folder) = (FreePorts.One(), Directory.CreateTempSubdirectory("zab-").FullName);
-        ZooKeeperProcess.Configure(folder, 1, $"tickTime=200\nclientPortAddress=127.0.0.1\nclientPort={port}");
+        ZooKeeperProcess.Configure(folder, 1, $"tickTime=200\nclientPortAddress=127.0.0.1\nclientPort={port}\n{more}");
         var sasl = ZooKeeperProcess.ConfigureSasl(folder, $$"""
             Server {
               org.apache.zookeeper.server.auth.DigestLoginModule required user_{{Login.User}}="{{Login.Password}}";
             };
             """);
-        _zooKeeper = (ZooKeeperProcess.Start(folder, ["-Xmx256m", .. sasl]), $"127.0.0.1:{port}", folder);
+        var (process, address) = (ZooKeeperProcess.Start(folder, ["-Xmx256m", .. sasl]), $"127.0.0.1:{port}");
         await using var first = await ZabClient.ConnectAsync(
-            _zooKeeper.Value.Address, new ZabClientOptions { ConnectTimeout = OneServer.Patience });
+            address, new ZabClientOptions { ConnectTimeout = OneServer.Patience });
+        return (process, address, folder);
     }
 }

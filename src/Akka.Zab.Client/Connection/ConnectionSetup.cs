@@ -1,12 +1,13 @@
 namespace Akka.Zab.Client;
 
 /// <summary>The per-connection state that must be restored after each reconnect: credentials and watches.</summary>
-internal sealed class ConnectionSetup
+/// <param name="credentials">Those for the first connection.</param>
+internal sealed class ConnectionSetup(params IEnumerable<AddAuth> credentials)
 {
     // Elections can interrupt a few restores in a row.
     private const int MaxFailedRestores = 10;
 
-    private readonly List<AddAuth> _credentials = [];
+    private readonly List<AddAuth> _credentials = [.. credentials];
     private readonly ClientWatches _watches = new();
     private long? _watchesSince;
     private int _watchPartsInFlight;

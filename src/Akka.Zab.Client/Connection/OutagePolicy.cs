@@ -20,6 +20,13 @@ internal sealed class OutagePolicy
     private volatile bool _hasFailedCall;
     private bool _isKept;
     private int _users;
+    private GivenUpSession? _givenUp;
+
+    /// <summary>Records that only the client's clock has ended the session.</summary>
+    public void GiveUp(GivenUpSession session) => Volatile.Write(ref _givenUp, session);
+
+    /// <summary>Returns that session to the first caller; otherwise null.</summary>
+    public GivenUpSession? TakeGivenUp() => Interlocked.Exchange(ref _givenUp, null);
 
     /// <summary>Records that the client's owner opens another session after this one, so it is never kept.</summary>
     public void ExpectSuccessor() => _hasSuccessor = true;

@@ -20,7 +20,7 @@ internal sealed class SessionMachine
     private readonly ReconnectPolicy _reconnects;
     private readonly Deadlines _deadlines;
     private readonly StallDetector _stalls;
-    private readonly ConnectionSetup _setup = new();
+    private readonly ConnectionSetup _setup;
     private readonly WatchOwners _watches;
 
     // The session that was granted last; its id is 0 while there is none to reattach.
@@ -38,13 +38,15 @@ internal sealed class SessionMachine
         (_options, _calls, _hub, _telemetry) = context;
         _hub.LogWarning = text => environment.Log(isWarning: true, text);
         _chroot = Chroot.At(_options.Chroot);
+        _setup = new ConnectionSetup(context.SessionToClose?.Credentials ?? []);
         _watches = new WatchOwners(_setup.Watches, _hub, _chroot);
         _pipeline = new RequestPipeline(_options, _chroot, _telemetry, _watches);
         _reconnects = new ReconnectPolicy(_options, environment.ServerCount);
         _deadlines = new Deadlines(_options.Time, environment.WakeAfter);
         _stalls = new StallDetector(_options.Time);
         var timeoutMs = (int)Math.Clamp(_options.SessionTimeout.TotalMilliseconds, 1, int.MaxValue);
-        _session = new SessionGrant(0, [], timeoutMs, IsReadOnly: false, 0);
+        _session = context.SessionToClose?.Grant ?? new SessionGrant(0, [], timeoutMs, IsReadOnly: false, 0);
+        _isClosing = context.SessionToClose is not null;
     }
 
     private bool IsOver => _hub.State is ConnectionState.Expired or ConnectionState.Closed;
@@ -207,6 +209,7 @@ internal sealed class SessionMachine
     {
         if (_options.ExplicitLocalExpiry == true || !_hub.Outage.TryKeep())
         {
+            if (_session.SessionId != 0) _hub.Outage.GiveUp(new GivenUpSession(_session, _setup.Credentials));
             End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
             return;
         }
@@ -518,4 +521,7 @@ internal sealed record ClientContext(ZabClientOptions Options, CallQueue Calls, 
         : this(options, new CallQueue(), new WatchHub(options.Time), telemetry)
     {
     }
+
+    /// <summary>A session that the machine attaches only to close it; null to open a new one.</summary>
+    public GivenUpSession? SessionToClose { get; init; }
 }

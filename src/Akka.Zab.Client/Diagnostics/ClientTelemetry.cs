@@ -27,6 +27,9 @@ internal sealed class ClientTelemetry(string system, string chroot)
         Instruments.Holds.Enabled || Instruments.HoldWaits.Enabled || Instruments.HoldLosses.Enabled
         || Instruments.Spans.HasListeners();
 
+    /// <summary>True for a connection that is not the application's, so that its states are not counted.</summary>
+    private bool IsSilent { get; init; }
+
     /// <summary>The attributes that everything has.</summary>
     public TagList Tags
     {
@@ -37,6 +40,9 @@ internal sealed class ClientTelemetry(string system, string chroot)
             return tags;
         }
     }
+
+    /// <summary>Returns the telemetry for an internal connection of the same client.</summary>
+    public ClientTelemetry Silent() => new(system, chroot) { IsSilent = true };
 
     /// <summary>The attributes of an operation.</summary>
     public TagList OperationTags(string operation)
@@ -61,7 +67,7 @@ internal sealed class ClientTelemetry(string system, string chroot)
     /// <summary>The connection is in a state; called by the client's session.</summary>
     public void Entered(ConnectionState state)
     {
-        if (_state == state) return;
+        if (IsSilent || _state == state) return;
         var first = _state is null;
         var broken = _state == ConnectionState.Connected && state == ConnectionState.Disconnected;
         _state = state;
