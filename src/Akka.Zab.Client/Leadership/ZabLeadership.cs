@@ -61,6 +61,18 @@ public static class ZabLeadership
     /// handler, an awaited task or a journal write can outlive the term, so send the fencing token with every write.
     /// </para>
     /// <para>
+    /// A persistent child on Akka.Persistence.Sql needs <c>replay-filter.mode = off</c> for its journal, or recovery
+    /// skips acknowledged events once leadership has returned to a process. That relies on the table's unique index.
+    /// </para>
+    /// <para>
+    /// A lost term abandons a <c>ReceiveAsync</c> handler without running its <c>finally</c> blocks. Put work that must
+    /// clean up inside <c>await Task.Run(...)</c>, without <c>Context</c> or actor state, and cancel it in
+    /// <c>PostStop</c>.
+    /// </para>
+    /// <para>
+    /// Run streams with <c>Context.Materializer()</c>, because a stream on the actor system outlives the term.
+    /// </para>
+    /// <para>
     /// The manager rejoins after 1, 2, 4 and then 8 seconds; a term longer than 8 seconds resets that. Every failure to
     /// join or to release, also <see cref="NoAuthException"/>, is logged and retried likewise.
     /// </para>
