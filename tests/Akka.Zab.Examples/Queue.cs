@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Akka.Zab.Examples;
 
 /// <summary>A work queue with acknowledgements: no item is lost when a worker crashes.</summary>
@@ -13,7 +15,7 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
         await mails.EnqueueAsync(Bytes("password reset"), priority: 1, cancellation: ct);
 
         using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        await WorkAsync(shutdown.Token);
+        await RunWorkerAsync(mails, SendAsync, shutdown.Token);
 
         async Task SendAsync(byte[] mail, CancellationToken lost)
         {
@@ -22,24 +24,48 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
             else await shutdown.CancelAsync();
         }
 
-        async Task WorkAsync(CancellationToken ct)
-        {
-            while (!ct.IsCancellationRequested)
-            {
-                await using var item = await mails.TakeAsync(ct); // waits through outages
-                try
-                {
-                    await SendAsync(item.Data, item.Lost);
-                    await item.AcknowledgeAsync();
-                }
-                catch (Exception) when (!item.IsHeld)
-                {
-                    // An outage has interrupted the work.
-                }
-            }
-        }
-
         Assert.Equal(["password reset", "password reset"], sent);
+        Assert.Equal(0, await mails.CountAsync(ct));
+    }
+
+    [Theory, MemberData(nameof(Everywhere))]
+    public async Task A_failing_item_is_retried_later_and_blocks_no_other(Via via)
+    {
+        await using var sessions = Sessions(via);
+        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        var (time, tried) = (new FakeTimeProvider(), new List<string>());
+        var mails = new ZabQueue(sessions, "/queues/mails", time);
+        await mails.EnqueueAsync(Bytes("bad"), cancellation: ct);
+        // With this priority, only the delay lets it overtake the retry.
+        await mails.EnqueueAsync(Bytes("good"), priority: 900, cancellation: ct);
+
+        await RunWorkerAsync(mails, async (mail, _) =>
+        {
+            tried.Add(Text(mail));
+            if (tried.Count == 1) throw new FormatException();
+            if (tried.Count == 2) time.Advance(TimeSpan.FromMinutes(1));
+            else await shutdown.CancelAsync();
+        }, shutdown.Token);
+
+        Assert.Equal(["bad", "good", "bad"], tried);
+        Assert.Equal(0, await mails.CountAsync(ct));
+    }
+
+    [Theory, MemberData(nameof(Everywhere))]
+    public async Task A_stopping_worker_returns_its_item_without_a_delay(Via via)
+    {
+        await using var sessions = Sessions(via);
+        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        var mails = new ZabQueue(sessions, "/queues/mails", new FakeTimeProvider());
+        await mails.EnqueueAsync(Bytes("letter"), cancellation: ct);
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => RunWorkerAsync(mails, async (_, _) =>
+        {
+            await shutdown.CancelAsync();
+            shutdown.Token.ThrowIfCancellationRequested();
+        }, shutdown.Token));
+
+        Assert.Equal("letter", await WorkAsync(mails));
         Assert.Equal(0, await mails.CountAsync(ct));
     }
 
@@ -92,6 +118,32 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
         }
 
         Assert.Equal("letter", await WorkAsync(mails));
+    }
+
+    private static async Task RunWorkerAsync(
+        ZabQueue mails, Func<byte[], CancellationToken, Task> sendAsync, CancellationToken ct)
+    {
+        while (!ct.IsCancellationRequested)
+        {
+            await using var item = await mails.TakeAsync(ct); // waits through outages
+            try
+            {
+                try
+                {
+                    await sendAsync(item.Data, item.Lost);
+                }
+                catch (Exception e) when (item.IsHeld && !ct.IsCancellationRequested)
+                {
+                    Console.Error.WriteLine($"Sending failed, and is retried in a minute: {e}");
+                    await mails.EnqueueAsync(item.Data, delay: TimeSpan.FromMinutes(1), cancellation: item.Lost);
+                }
+                await item.AcknowledgeAsync();
+            }
+            catch (Exception) when (!item.IsHeld)
+            {
+                // An outage has interrupted the work.
+            }
+        }
     }
 
     private async Task<string> WorkAsync(ZabQueue queue)
