@@ -12,6 +12,9 @@ internal sealed record ServerCondition
     /// <inheritdoc cref="BackupsFailing"/>
     public const string DataDeleted = "The data files were deleted", RuntimeReplaced = "The .NET runtime was replaced";
 
+    /// <inheritdoc cref="BackupsFailing"/>
+    public const string Moved = "Stored member addresses are not contacted";
+
     const int MaxReasonLength = 400;
 
     /// <summary>Extra time for writing a backup, which matters with a short period.</summary>
@@ -40,6 +43,9 @@ internal sealed record ServerCondition
     /// <summary>The evidence that ZooKeeper has run since a move; null if there is none.</summary>
     public string? FormerZooKeeper { get; init; }
 
+    /// <summary>The members' addresses that this server does not contact; empty if there are none.</summary>
+    public string FormerAddresses { get; init; } = "";
+
     /// <summary>Says what to do about a warning, of which other servers know only the title.</summary>
     public static string AdviceFor(string title) => title switch
     {
@@ -47,6 +53,9 @@ internal sealed record ServerCondition
             + "In an ensemble, then restart one server at a time, and let it catch up. With a single server, stop all "
             + "writers before the backup. Then stop the server, run zab restore FILE --config SETTINGS, and start it.",
         RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
+        Moved => "The settings name other addresses, so the data may be a copy of an ensemble that still runs at "
+            + "those. A copy needs no action. If servers have moved, run zab members add with the new address of each. "
+            + "If a member has not moved, list it in akka.zab.members of one that has, and restart that one.",
         _ => "The console and the server's log have the details.",
     };
 
@@ -55,6 +64,7 @@ internal sealed record ServerCondition
     {
         if (FormerZooKeeper is not null)
             yield return new("ZooKeeper has run since the move", FormerZooKeeper, IsUrgent: true);
+        if (FormerAddresses.Length > 0) yield return new(Moved, $"{Reason(FormerAddresses)}. {AdviceFor(Moved)}");
         if (BackupFailure is not null)
         {
             yield return new(BackupsFailing, Reason(BackupFailure), IsUrgent: true);

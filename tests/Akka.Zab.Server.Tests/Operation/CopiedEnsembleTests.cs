@@ -47,7 +47,7 @@ public sealed class CopiedEnsembleTests : IAsyncLifetime
         {
             await Task.WhenAll(Ids.Select(_ensemble.StartAsync));
             await Poll.UntilAsync(() => Ids.Count(id => _ensemble[id].Output.Contains("Welcome from")) >= 2, Timeout);
-            await _ensemble.RunAsync("status");
+            Assert.Contains("addresses are not contacted", await _ensemble.RunAsync("status"));
             await _ensemble.RunAsync("stat", "/orders");
             Assert.DoesNotContain(_originals, static listener => listener.Pending());
             Assert.All(Ids, id => Assert.Matches($"{Warning}.*zab members add", _ensemble[id].Output));

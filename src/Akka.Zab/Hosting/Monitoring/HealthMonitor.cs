@@ -100,6 +100,7 @@ internal sealed class HealthMonitor
 
     private async Task WatchAsync(MemberActors actors, Task stopped)
     {
+        Local.Peers = actors.Directory;
         _probes = new ServerProbes(_system, actors.Directory!, Pauses);
         _system.SystemActorOf(_probes.ListenerProps, "zab-contacts");
         var warnings = new LimitedLog(_log, TimeProvider.System);

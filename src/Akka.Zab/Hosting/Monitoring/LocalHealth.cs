@@ -20,9 +20,13 @@ internal sealed class LocalHealth(
     private volatile string? _damagedFiles;
     private volatile bool _isDiskFull;
     private volatile ServerWarning[] _limits = [];
+    private volatile string _formerAddresses = "";
     private Task _reading = Task.CompletedTask;
 
     public PauseMonitor.Pause? LastPause => NotablePause.Last(pauses.Latest(), _events, Time);
+
+    /// <summary>The addresses of the other servers; null until the member's actors have started.</summary>
+    public PeerDirectory? Peers { get; set; }
 
     /// <summary>The disk of the data folder, as last measured; null if that is unknown.</summary>
     public DiskSpace? DataDisk { get; private set; }
@@ -54,6 +58,7 @@ internal sealed class LocalHealth(
     public ServerState Describe(PeerStatus peer)
     {
         _events = peer.Events;
+        _formerAddresses = Peers?.FormerAddressesIn(peer.Ensemble) ?? "";
         var ((storage, delay), pause) = (Storage(peer).Classify(), LastPause);
         var learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]);
         return new ServerState(peer.ServerId, peer.Ensemble)
@@ -102,6 +107,7 @@ internal sealed class LocalHealth(
             RefusedRenewals = [.. ports.Refusals],
             FormerZooKeeper = MigrationAlarm.Of(system).Text,
             DamagedFiles = _damagedFiles,
+            FormerAddresses = _formerAddresses,
         }.Warnings(Time.GetUtcNow()).Concat(_missing.Warnings).Concat(_limits);
     }
 
