@@ -54,7 +54,7 @@ jobs:
       - name: Install what the checkout, the SDK and the release need
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git libicu72 tzdata zip
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 tzdata zip
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -64,4 +64,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      # The scripts install Helm, kubectl, Kubernetes' control plane and etcd with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/${{ matrix.command }}

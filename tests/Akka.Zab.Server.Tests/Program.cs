@@ -20,6 +20,12 @@ internal static class Program
             return;
         }
 
+        if (arguments is [Containers.Chart.ChartApplication.Mode, var address, var servers, var seeds])
+        {
+            await Containers.Chart.ChartApplication.RunAsync(address, servers, seeds);
+            return;
+        }
+
         var system = ActorSystem.Create("owner", ConfigurationFactory.ParseString(arguments[1]));
         var lease = LeaseProvider.Get(system).GetLease("resource", "my-lease", arguments[0]);
         Console.WriteLine("made");

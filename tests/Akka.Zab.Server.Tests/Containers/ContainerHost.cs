@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Akka.Zab.Server.Tests.Settings;
@@ -28,33 +29,58 @@ internal sealed class ContainerHost : IAsyncDisposable
 
     readonly FolderOfFiles _files = new();
     readonly Process _bridge = CreateNamespace();
-    readonly Dictionary<string, (Process Holder, string Address)> _networks = [];
+    readonly ConcurrentDictionary<string, (Process Holder, string Address)> _networks = [];
     readonly List<Process> _running = [];
     readonly UnpackedImage _image;
+    readonly string _prefix, _mask;
     readonly Dictionary<string, string> _mounts;
 
     public ContainerHost(UnpackedImage image, IEnumerable<string> names, bool isIPv6)
     {
         _image = image;
-        var (prefix, mask) = isIPv6 ? ("fd00:7::", "/64 nodad") : ("10.77.0.", "/24");
-        Configure(_bridge, $"ip link add br0 up type bridge; ip addr add {prefix}1{mask} dev br0");
-        foreach (var name in names)
-        {
-            var number = _networks.Count + 2;
-            var (holder, address) = _networks[name] = (CreateNamespace(), $"{prefix}{number}");
-            Configure(_bridge, $"ip link add v{number} up master br0 type veth peer name eth0 netns {holder.Id}");
-            Configure(holder, $"ip link set lo up; ip addr add {address}{mask} dev eth0; ip link set eth0 up");
-        }
+        (_prefix, _mask) = isIPv6 ? ("fd00:7::", "/64 nodad") : ("10.77.0.", "/24");
+        Configure(_bridge, $"ip link set lo up; ip link add br0 up type bridge; ip addr add {Address}{_mask} dev br0");
         _mounts = new[] { "/usr", "/lib", "/lib64", "/dev", _dotNet }.Where(Path.Exists).ToDictionary(path => path);
         _mounts["/etc/nsswitch.conf"] = _files.Write("nsswitch.conf", "hosts: files\n");
-        _mounts["/etc/hosts"] =
-            _files.Write("hosts", string.Concat(_networks.Select(host => $"{host.Value.Address} {host.Key}\n")));
+        _mounts["/etc/host.conf"] = _files.Write("host.conf", "multi on\n");
+        _mounts["/etc/hosts"] = _files.Write("hosts", "");
+        foreach (var name in names) AddNetwork(name);
     }
 
-    string Logs => string.Concat(Directory.GetFiles(_files.Folder, "*.log").Select(File.ReadAllText));
+    /// <summary>The address of the bridge between the containers.</summary>
+    public string Address => $"{_prefix}1";
 
-    public void Start(ContainerSpec container) => _running.Add(
-        CommandFor(container).UntilInputEnds(Path.Combine(_files.Folder, $"{container.Name}.log")).Start());
+    /// <summary>The wrapper that runs a command on that bridge.</summary>
+    public string[] OnBridge => In(_bridge);
+
+    public string Logs => string.Concat(
+        Directory.GetFiles(_files.Folder, "*.log").Order().Select(log => $"\n{log}:\n{File.ReadAllText(log)}"));
+
+    /// <summary>Gives a container an address, unless it has one. Several containers can share an alias.</summary>
+    public string AddNetwork(string name, params IEnumerable<string> aliases)
+    {
+        lock (_networks)
+        {
+            if (_networks.TryGetValue(name, out var known)) return known.Address;
+            var number = _networks.Count + 2;
+            var (holder, address) = _networks[name] = (CreateNamespace(), $"{_prefix}{number}");
+            Configure(_bridge, $"ip link add v{number} up master br0 type veth peer name eth0 netns {holder.Id}");
+            Configure(holder, $"ip link set lo up; ip addr add {address}{_mask} dev eth0; ip link set eth0 up");
+            File.AppendAllText(_mounts["/etc/hosts"], $"{address} {name} {string.Join(' ', aliases)}\n");
+            return address;
+        }
+    }
+
+    public Process Start(ContainerSpec container)
+    {
+        var log = _files.PathOf($"{container.Name}-{_running.Count:D2}.log");
+        _running.Add(CommandFor(container).UntilInputEnds(log).Start());
+        return _running[^1];
+    }
+
+    /// <summary>Sends SIGTERM to the first process in a container that <see cref="Start"/> has returned.</summary>
+    public static Task TerminateAsync(Process started) =>
+        new Command("sh", "-c", $"kill $(pgrep -P $(pgrep -P {started.Id} -x unshare))").RunAsync();
 
     /// <summary>Runs a container to its end.</summary>
     public Task<(int ExitCode, string Output)> RunAsync(ContainerSpec container) =>

@@ -4,8 +4,8 @@ using Akka.Zab.Server.Tests.Settings;
 namespace Akka.Zab.Server.Tests.Containers;
 
 /// <summary>The image runs as the manifest and the Compose file say. <c>.ci/run containers</c> runs this.</summary>
-[Trait("Tier", "System")]
-public sealed class ImageTests(UnpackedImage image) : IClassFixture<UnpackedImage>, IDisposable
+[Trait("Tier", "System"), Collection(nameof(ImageCollection))]
+public sealed class ImageTests(UnpackedImage image) : IDisposable
 {
     internal const string Switch = "ZAB_CONTAINERS";
 
@@ -65,10 +65,5 @@ public sealed class ImageTests(UnpackedImage image) : IClassFixture<UnpackedImag
         Command Zab(string line) => host.Exec(servers[0], ["./zab", .. line.Split(' ')]);
     }
 
-    static UriBuilder UrlOf(string probe)
-    {
-        var get = Manifest.Container[probe]["httpGet"];
-        var port = Manifest.Container["ports"].Items.Single(port => port["name"].Text == get["port"].Text);
-        return new(get["scheme"].Text, "pod", int.Parse(port["containerPort"].Text), get["path"].Text);
-    }
+    static UriBuilder UrlOf(string probe) => PodSetup.UrlOf(Manifest.Container, probe)!;
 }

@@ -63,3 +63,7 @@ public sealed class UnpackedImage : IAsyncLifetime
 
     static string[] Texts(JsonNode? list) => [.. list!.AsArray().Select(item => (string)item!)];
 }
+
+/// <summary>The tests that run the image. They take turns, because each starts several servers.</summary>
+[CollectionDefinition(nameof(ImageCollection))]
+public sealed class ImageCollection : ICollectionFixture<UnpackedImage>;

@@ -15,15 +15,23 @@ internal sealed class YamlValue(object? value)
 
     public IEnumerable<string> Keys => Map.Keys.Cast<string>();
 
+    /// <summary>The name of a Kubernetes object.</summary>
+    public string Name => this["metadata"]["name"].Text;
+
+    public Dictionary<string, string> Entries => Keys.ToDictionary(key => key, key => this[key].Text);
+
     Dictionary<object, object> Map => (Dictionary<object, object>?)value ?? [];
 
     public YamlValue this[string key] => new(Map.GetValueOrDefault(key));
 
     /// <summary>Returns the documents of a file in <c>hocon/</c>.</summary>
-    public static IEnumerable<YamlValue> Read(string file)
+    public static IEnumerable<YamlValue> Read(string file) =>
+        Parse(File.ReadAllText(Path.Combine(Repository.Hocon, file)));
+
+    /// <summary>Returns the documents of a text, which may be JSON.</summary>
+    public static IEnumerable<YamlValue> Parse(string text)
     {
-        using var text = File.OpenText(Path.Combine(Repository.Hocon, file));
-        var parser = new MergingParser(new Parser(text));
+        var parser = new MergingParser(new Parser(new StringReader(text)));
         parser.Consume<StreamStart>();
         while (parser.Accept<DocumentStart>(out _)) yield return new(new Deserializer().Deserialize(parser));
     }

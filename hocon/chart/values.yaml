@@ -1,0 +1,68 @@
+# Keep your own values in one file, and pass it to every "helm upgrade". Helm resets each value that you leave out.
+# src/docs/operate/kubernetes.md has the steps.
+
+# Your image of zab, with a tag or digest. Required.
+image: ""
+
+# The number of servers: 3 or 5. A change also needs "zab members". Empty means 3, but never shrinks an ensemble.
+replicas: ""
+
+# Who creates the secrets:
+#   helm          this chart, once. It must read the cluster, which "helm template" and Argo CD do not allow.
+#   cert-manager  cert-manager, with a CA for this release alone. You create the ensemble's secret.
+#   existing      you.
+secrets: helm
+
+# Your applications, as DNS labels. Each gets a certificate in the secret zab-client-NAME, and the ACL id x509:CN=NAME.
+clients: [app]
+
+# true also serves clients without TLS, on port 2181.
+plaintext: false
+
+# The name of the actor system whose seed nodes the servers are; empty for none. Change it only while they are stopped.
+seedNodesFor: ""
+
+# A ServiceMonitor, for the Prometheus operator.
+monitor:
+  # true creates it.
+  enabled: false
+  # The labels by which your Prometheus selects it.
+  labels: {}
+
+# The two volumes of each server. Kubernetes refuses to change these values later; enlarge the claims instead.
+storage:
+  # The storage class; empty for the cluster's default. SQLite does not work on a network file system.
+  class: ""
+  # The size for the journal, three snapshots and the history. A restore keeps the replaced data there too.
+  data: 10Gi
+  # The size for about 30 compressed copies of the tree, and all writes of a week.
+  backups: 20Gi
+
+# true replaces the servers with pods that only wait, for a restore or another seedNodesFor.
+stopped: false
+
+# HOCON that overrides the chart's. Anyone who may read pods can read it, so pass passwords through env.
+settings: ""
+
+# More environment variables, in Kubernetes' format. The settings refer to one as ${NAME}.
+env: []
+
+# The resources of each server.
+resources:
+  # A nearly full tree takes up to 750 MiB.
+  requests: { cpu: 250m, memory: 1Gi }
+  # The limits of the tree and the watches follow from this.
+  limits: { memory: 2Gi }
+
+# Annotations of the pods.
+podAnnotations: {}
+
+# Fields of the pods' spec, such as tolerations, imagePullSecrets or topologySpreadConstraints.
+pod:
+  # The servers do not use Kubernetes' API.
+  automountServiceAccountToken: false
+  # A server stops within 8 seconds.
+  terminationGracePeriodSeconds: 15
+  # 1654 is the image's user. On OpenShift, set the three ids to null.
+  securityContext:
+    { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
