@@ -22,6 +22,15 @@ groups:
           summary: The server cannot be scraped.
           description: Check its process, its certificate, and the login of Prometheus.
 
+      # A deleted or pending pod is no target, and pushed metrics have no "up", so ZabServerDown sees neither.
+      - alert: ZabAllServersGone
+        expr: max by (job) (max_over_time(zab_build_info[1d])) unless on (job) (zab_build_info or up == 0)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The job had servers during the last day, and now none reports metrics.
+          description: Check the pods or processes, and the service discovery or the OpenTelemetry collector.
+
       - alert: ZabNotServing
         expr: zab_build_info unless on (job, instance) zab_serving == 1
         for: 1m

@@ -24,12 +24,13 @@ public sealed class MonitoringTests : IDisposable
         zab_journal_stalled_seconds=0 zab_migration_source_active=0
         """);
 
-    /// <summary>Changes to those series, and all alerts that fire after them.</summary>
+    /// <summary>Changes to those series, and all alerts that fire after them. Semicolons separate samples.</summary>
     static readonly (string Change, string[] Alerts)[] _faults =
     [
         ("", []),
         ("zab_leading=0", ["NoLeader"]),
         ("up=0", ["ServerDown"]),
+        ("up=_ zab_build_info=1;stale;_", ["AllServersGone"]),
         ("zab_serving=0", ["NotServing"]),
         ("zab_serving=_", ["NotServing"]),
         ("zab_journal_stalled_seconds=2+120", ["JournalStalled"]),
@@ -139,7 +140,7 @@ public sealed class MonitoringTests : IDisposable
             input_series = Series(fault.Change).UnionBy(_healthy, series => series.Key).Select(series => new
             {
                 series = Regex.Replace(series.Key, @"^(\w+)(.*)", "$1{job='orders',instance='a'$2}"),
-                values = $"{series.Value}x32",
+                values = $"{series.Value.Replace(';', ' ')}x32",
             }),
             promql_expr_test = new[]
             {
@@ -153,6 +154,42 @@ public sealed class MonitoringTests : IDisposable
         });
 
         await PassAsync("test", "rules", Write(new { rule_files = new[] { _rules }, evaluation_interval = "2m", tests }));
+    }
+
+    [ToolFact]
+    public async Task A_job_without_servers_alerts_for_a_day()
+    {
+        const string Gone = "1x5 stale", Running = "1x750";
+        (string Job, string Info, string Up)[] targets =
+        [
+            ("gone", Gone, Gone), ("gone", Gone, Gone),
+            ("shrunk", Gone, Gone), ("shrunk", Running, Running),
+            ("shared", Gone, Gone), ("shared", "_", Running),
+            ("down", Gone, "1x5 0x750"),
+            ("unrelated", "_", Gone),
+            // Metrics that are pushed by OTLP have neither "up" nor staleness markers.
+            ("pushed", "1x5", "_"), ("pushing", Running, "_"),
+        ];
+        string[] gone = ["gone", "shared", "pushed"];
+        (string Time, string[] Jobs)[] expected = [("10m", []), ("20m", gone), ("24h", gone), ("24h20m", [])];
+        var test = new
+        {
+            interval = "2m",
+            input_series = targets.SelectMany((target, index) => new[]
+            {
+                new { series = $"zab_build_info{{job='{target.Job}',instance='{index}'}}", values = target.Info },
+                new { series = $"up{{job='{target.Job}',instance='{index}'}}", values = target.Up },
+            }),
+            promql_expr_test = expected.Select(at => new
+            {
+                expr = "count by (job) (ALERTS{alertname='ZabAllServersGone',alertstate='firing',severity='critical'})",
+                eval_time = at.Time,
+                exp_samples = at.Jobs.Select(job => new { labels = $"{{job='{job}'}}", value = 1 }),
+            }),
+        };
+
+        var file = Write(new { rule_files = new[] { _rules }, evaluation_interval = "2m", tests = new[] { test } });
+        await PassAsync("test", "rules", file);
     }
 
     Task<AdminServer> StartAsync() => AdminServer.StartAsync($$"""
