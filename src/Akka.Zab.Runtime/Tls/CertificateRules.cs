@@ -48,22 +48,27 @@ internal static class CertificateRules
     /// <param name="renewed">The new certificate, followed by its chain.</param>
     /// <param name="hosts">The names and addresses that the settings give this process.</param>
     /// <param name="now">The current time.</param>
+    /// <param name="isNameVerified">False if peers can accept the new one despite a name mismatch.</param>
     public static string? RefuseRenewal(
-        X509Certificate2[] current, X509Certificate2[] renewed, IReadOnlyList<string> hosts, DateTimeOffset now)
+        X509Certificate2[] current, X509Certificate2[] renewed, IReadOnlyList<string> hosts, DateTimeOffset now,
+        bool isNameVerified)
     {
         var (old, next) = (current[0], renewed[0]);
         if (OutOfDate([old], now) is not null) return null;
         if (RefuseDates(current, renewed, now) is { } outOfDate) return outOfDate;
-        if (hosts.FirstOrDefault(host => Matches(old, host) && !Matches(next, host)) is { } lost)
+        if (hosts.FirstOrDefault(host => Serves(old, host) && !Serves(next, host)) is { } lost)
             return NotFor(next, [lost]);
-        if (hosts.Any(host => Matches(next, host) && !(IsLoopback(host) && Matches(old, host)))) return null;
+        if (hosts.Any(host => Serves(next, host) && !(IsLoopback(host) && Serves(old, host)))) return null;
 
         // Only the current certificate tells which names clients use. Those of all servers may include localhost.
         var names = NamesOf(old);
         if (!names.All(IsLoopback) && !NamesOf(next).All(IsLoopback)) names.RemoveAll(IsLoopback);
-        var isSameHost = names.Count == 0 || names.Exists(name => Matches(next, name))
-            || NamesOf(next).Exists(name => !IsLoopback(name) && Matches(old, name));
+        var isSameHost = names.Count == 0 || names.Exists(name => Serves(next, name))
+            || NamesOf(next).Exists(name => !IsLoopback(name) && IsIssuedFor(old, name));
         return isSameHost ? null : NotFor(next, names);
+
+        bool Serves(X509Certificate2 certificate, string host) =>
+            isNameVerified ? Matches(certificate, host) : IsIssuedFor(certificate, host);
     }
 
     /// <summary>Like <see cref="RefuseRenewal"/>, but checks only the dates.</summary>
@@ -74,15 +79,19 @@ internal static class CertificateRules
     }
 
     /// <summary>True if a certificate is valid for a host name, a wildcard or an IP address.</summary>
+    /// <remarks>Windows and macOS do not use OpenSSL, so its limits could refuse a name that works there.</remarks>
     public static bool Matches(X509Certificate2 certificate, string host) =>
-        Uri.CheckHostName(host) == UriHostNameType.Unknown
-            ? NamesOf(certificate).Contains(host, StringComparer.OrdinalIgnoreCase)
-            : certificate.MatchesHostname(host.Trim('[', ']'));
+        OperatingSystem.IsLinux() && Uri.CheckHostName(host) == UriHostNameType.Dns
+            ? certificate.MatchesHostname(host, allowWildcards: false) || OpenSslWildcards.Match(certificate, host)
+            : IsIssuedFor(certificate, host);
 
     /// <summary>Says that a certificate lacks these hosts.</summary>
-    public static string NotFor(X509Certificate2 certificate, IEnumerable<string> hosts) =>
+    public static string NotFor(X509Certificate2 certificate, IReadOnlyCollection<string> hosts) =>
         $"{Certificates.Name(certificate)} is for another host: it names "
-        + $"{List(NamesOf(certificate).DefaultIfEmpty("none"))}, not {List(hosts)}";
+        + $"{List(NamesOf(certificate).DefaultIfEmpty("none"))}, not {List(hosts)}"
+        + (hosts.Any(host => IsIssuedFor(certificate, host))
+            ? " (a wildcard needs at least two labels after it, and matches only letters, digits and hyphens)"
+            : "");
 
     public static bool IsLoopback(string host) => IPAddress.TryParse(host, out var address)
         ? IPAddress.IsLoopback(address)
@@ -93,6 +102,12 @@ internal static class CertificateRules
 
     public static string Text(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>Like <see cref="Matches"/>, but also accepts wildcards that a handshake may ignore.</summary>
+    private static bool IsIssuedFor(X509Certificate2 certificate, string host) =>
+        Uri.CheckHostName(host) == UriHostNameType.Unknown
+            ? NamesOf(certificate).Contains(host, StringComparer.OrdinalIgnoreCase)
+            : certificate.MatchesHostname(host.Trim('[', ']'));
 
     /// <summary>Returns the alternative names, or else the common name if it looks like a host's.</summary>
     private static List<string> NamesOf(X509Certificate2 certificate)

@@ -42,6 +42,9 @@ internal sealed class Certificates
     /// <summary>The names and addresses that the settings give this port. A renewal must not lose one.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>Returns false if peers can accept a certificate despite a name mismatch in the handshake.</summary>
+    public Func<X509Certificate2, bool> IsNameVerified { get; init; } = static _ => true;
+
     /// <summary>False for an application's remoting, whose certificate may lack <c>serverAuth</c>.</summary>
     public bool IsForServer { get; set; } = true;
 
@@ -109,7 +112,8 @@ internal sealed class Certificates
             _candidate = (own, SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true));
         var next = _candidate.Value.Context;
         if (_context is not null && CertificateRules.RefuseRenewal(
-            CertificateRules.ChainOf(_context), CertificateRules.ChainOf(next), Hosts, _time.GetUtcNow()) is { } why)
+            CertificateRules.ChainOf(_context), CertificateRules.ChainOf(next), Hosts, _time.GetUtcNow(),
+            IsNameVerified(own.Certificate)) is { } why)
         {
             throw new ConfigurationException($"{why}. Replace it before the next restart, which would use it.");
         }

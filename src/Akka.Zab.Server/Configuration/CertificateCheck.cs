@@ -137,12 +137,22 @@ internal sealed class CertificateCheck
     {
         var (path, password) = (Text($"{section}.certificate.path") ?? "", Text($"{section}.certificate.password"));
         var own = Directory.Exists(path)
-            ? Newest(CertificateFiles.InFolder(path, password, default))
+            ? Newest([.. CertificateFiles.InFolder(path, password, default), .. WithKeyFiles(path, password)])
             : CertificateFiles.Read(section, path, content => CertificateFiles.Own(content, password, default))();
         return own is null
             ? null
             : CertificateRules.ChainOf(SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true));
     });
+
+    /// <summary>Reads the certificates whose key is in a separate file, as in tls.crt and tls.key.</summary>
+    static IEnumerable<X509Certificate2> WithKeyFiles(string folder, string? password) =>
+        from file in Directory.EnumerateFiles(folder)
+        let key = Path.ChangeExtension(file, ".key")
+        where key != file && File.Exists(key)
+        let own = Try(() => CertificateFiles.Own(
+            [.. File.ReadAllBytes(file), (byte)'\n', .. File.ReadAllBytes(key)], password, default))
+        where own is not null
+        select own.Certificate;
 
     OwnCertificate? Newest(X509Certificate2Collection all) => all.Where(static one => one.HasPrivateKey)
         .MaxBy(one => (CertificateRules.OutOfDate([one], _now) is null, one.NotBefore)) is { } newest

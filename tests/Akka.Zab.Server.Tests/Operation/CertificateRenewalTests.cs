@@ -25,6 +25,10 @@ public sealed class CertificateRenewalTests
     [InlineData("", "a.zab.test", "*.zab.test", true)]
     [InlineData("", "*.zab.test", "*.zab.test", true)]
     [InlineData("", "*.zab.test", "A.zab.test", true)]
+    [InlineData("", "*.zab", "*.zab", true)]
+    [InlineData("", "*.zab", "a.zab", true)]
+    [InlineData("a.zab", "*.zab", "a.zab", true)]
+    [InlineData("a.zab", "a.zab", "*.zab a.zab", true)]
     [InlineData("a.test", "", "", true)]
     public void A_renewal_must_be_for_the_same_host(string host, string before, string after, bool isUsed)
     {
@@ -50,6 +54,12 @@ public sealed class CertificateRenewalTests
         _time.Advance(TimeSpan.FromDays(later));
         Assert.Equal((isUsed, isUsed), (UsesFile(port), port.Refusal is null));
     }
+
+    [Theory]
+    [InlineData("a.zab")]
+    [InlineData("")]
+    public void A_wildcard_that_OpenSSL_ignores_replaces_no_name_on_Linux(string host) =>
+        A_renewal_must_be_for_the_same_host(host, "a.zab", "*.zab", isUsed: !OperatingSystem.IsLinux());
 
     bool UsesFile(Certificates port) => port.Current().TargetCertificate.Thumbprint == _file.Certificate.Thumbprint;
 
