@@ -1,3 +1,5 @@
+# For a new installation, use the Helm chart: see src/docs/operate/kubernetes.md.
+#
 # Three servers in Kubernetes, as a StatefulSet, with the protections of "zab init". Build an image with
 #
 #   dotnet publish src/Akka.Zab.Server --os linux --arch x64 -t:PublishContainer
@@ -173,20 +175,25 @@ spec:
             - { name: zookeeper, containerPort: 2281 }
             - { name: akka, containerPort: 4051 }
             - { name: https, containerPort: 8080 }
-          # Loading a large tree can take a long time.
+          # Each probe makes a TLS handshake, which can exceed the default timeout of one second on a busy node.
           startupProbe:
             httpGet: { path: /health/live, port: https, scheme: HTTPS }
+            timeoutSeconds: 5
             periodSeconds: 2
+            # Loading a large tree can take a long time.
             failureThreshold: 300
           livenessProbe:
             httpGet: { path: /health/live, port: https, scheme: HTTPS }
+            timeoutSeconds: 5
             periodSeconds: 10
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /health/ready, port: https, scheme: HTTPS }
+            timeoutSeconds: 5
             periodSeconds: 2
           resources:
-            requests: { cpu: 250m, memory: 512Mi }
+            # With this limit, a nearly full tree takes up to 750 MiB. Pods above their request are evicted first.
+            requests: { cpu: 250m, memory: 1Gi }
             limits: { memory: 2Gi }
           volumeMounts:
             - { name: data, mountPath: /data }

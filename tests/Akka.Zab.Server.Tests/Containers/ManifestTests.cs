@@ -48,6 +48,31 @@ public class ManifestTests
                 .Except(["name", "secret", "configMap", "emptyDir"]));
     }
 
+    [Theory]
+    [InlineData("startupProbe")]
+    [InlineData("livenessProbe")]
+    [InlineData("readinessProbe")]
+    public void A_probe_waits_for_a_handshake_on_a_busy_node(string probe) =>
+        Assert.Equal("5", Manifest.Container[probe]["timeoutSeconds"].Text);
+
+    [Fact]
+    public void The_memory_request_covers_the_largest_tree_that_the_limit_allows()
+    {
+        var resources = Manifest.Container["resources"];
+
+        Assert.Equal(("1Gi", "2Gi"), (resources["requests"]["memory"].Text, resources["limits"]["memory"].Text));
+    }
+
+    [Theory]
+    [InlineData("deployment", @"--can-stop 3 &&\s+kubectl rollout restart")]
+    [InlineData("upgrades", @"--can-stop 3 &&\s+kubectl set image")]
+    [InlineData("upgrades", @"Ready pod/zab-0 pod/zab-1 pod/zab-2 \|\| break\s+kubectl delete pod")]
+    [InlineData("deployment", @"delete pvc data-zab-1 --wait=false\s+kubectl delete pod zab-1")]
+    [InlineData("deployment", @"dnsConfig:\s+searches: \[default\.svc\.cluster\.local\]")]
+    [InlineData("security", "folder with `tls.crt` and `tls.key`")]
+    public void The_manual_has_the_steps_that_Kubernetes_needs(string page, string step) =>
+        Assert.Matches(step, File.ReadAllText(Path.Combine(Repository.Folder, $"src/docs/operate/{page}.md")));
+
     static string[] SettingsOf(string text) =>
     [
         .. SettingsComparison.Values(ConfigurationFactory.ParseString(text).GetValue("akka"), "akka")
