@@ -27,7 +27,7 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await application.WorksAsync(servers: 3);
         await Cluster.RefusesAsync(
             "kubectl exec zab-0 -- env -u ZAB_CA -u ZAB_CERT -u ZAB_KEY ./zab create /open "
-            + "--servers zab-client.default.svc:2181", "ermission");
+            + "--servers zab-client.default.svc:2181", "The ACL does not permit it");
 
         var before = await Cluster.RunAsync(FirstPods);
         Set("replicas", "5");
@@ -71,8 +71,7 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await FollowAsync("Seed nodes");
         await Cluster.RunAsync("for n in 0 1 2; do kubectl exec zab-$n -- sh /etc/zab/replace-data --empty; done");
         await FollowAsync("Seed nodes", 1);
-        await Cluster.UntilAsync($"({Zab} status 2>&1 || true) | grep '1, 2 and 3 .*data'");
-        await Cluster.RefusesAsync($"{Zab} status", "not serving");
+        await Cluster.UntilAsync($"({Zab} status 2>&1 || true) | grep 'no leader.*1, 2 and 3 have lost data'");
 
         await FollowAsync("Choose the backup", 1);
         await Cluster.RunAsync(restore);
