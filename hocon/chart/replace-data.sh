@@ -1,7 +1,7 @@
 # Replaces this pod's data for a restore, and keeps the old data in a folder /data/old.*.
 #
-#   sh replace-data SOURCE [OPTIONS]   restores a backup, as "zab restore" does
-#   sh replace-data --empty            lets the server copy the data from the restored one
+#   sh replace-data --empty            first, in all pods but one: lets the server copy the data from that one
+#   sh replace-data SOURCE [OPTIONS]   then, in that one: restores a backup, as "zab restore" does
 set -eu
 
 fail() { echo "Nothing was changed. $1" >&2; exit 1; }

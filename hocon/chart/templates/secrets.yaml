@@ -20,8 +20,8 @@
   {{- range list $name $caName }}
     {{- if not (hasKey $secrets .) }}
       {{- fail (print "The secret " . " is missing, and a new one would lock out the servers or their clients. "
-        "If the chart created it, 'helm rollback' to the current revision brings it back. "
-        "Otherwise set secrets as before.") }}
+        "If the chart did not create your secrets, set secrets as before. "
+        "If it did, 'helm rollback' to the current revision brings this one back.") }}
     {{- end }}
   {{- end }}
 {{- else }}

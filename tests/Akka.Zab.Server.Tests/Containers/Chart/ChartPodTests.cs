@@ -33,9 +33,10 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         Set("replicas", "5");
         Assert.Contains(Find(ChartPage.Block("Grow"), "(members add .*)"), await FollowAsync("Grow"));
         await application.WorksAsync(servers: 5);
-        await Cluster.UntilAsync($"{Zab} status --can-stop 5");
+        await Cluster.RunAsync($"{Zab} lead --to 5");
+        await Cluster.UntilAsync(ChartPage.Block("Change the image", 1));
         Set("replicas", "3");
-        await FollowAsync("Shrink");
+        Assert.Contains("members remove 4 5", await FollowAsync("Shrink"));
         await RenewAsync();
         var last = await application.WorksAsync(servers: 3);
 
@@ -62,28 +63,30 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await Cluster.RefusesAsync("kubectl exec zab-1 -- sh /etc/zab/replace-data --empty", "still runs");
 
         await Cluster.RefusesAsync(restore, "does not exist");
+        await FollowAsync("Restore", 1);
         await FollowAsync("Seed nodes");
         Set("seedNodesFor", "orders");
         await FollowAsync("Seed nodes", 1);
         await ServesAsync("bad");
 
-        // All pods are emptied by mistake.
-        await FollowAsync("Seed nodes");
-        await Cluster.RunAsync("for n in 0 1 2; do kubectl exec zab-$n -- sh /etc/zab/replace-data --empty; done");
-        await FollowAsync("Seed nodes", 1);
-        await Cluster.UntilAsync($"({Zab} status 2>&1 || true) | grep 'no leader.*1, 2 and 3 have lost data'");
-
+        // The steps end right after the backup is restored, and a rollback follows.
         await FollowAsync("Choose the backup", 1);
-        await Cluster.RunAsync(restore);
+        await Cluster.RunAsync(restore.Replace("zab.backup &&", "zab.backup && exit &&"));
+        await Cluster.RunAsync("helm rollback zab 1; kubectl delete pod -l app=zab");
         await ServesAsync("good");
         await Cluster.RunAsync($"{Zab} set /state newer");
         await FollowAsync("Replace a lost volume");
         await ServesAsync("newer");
-        await Cluster.RunAsync("helm rollback zab 1; kubectl delete pod -l app=zab");
-        await ServesAsync("newer");
         await FollowAsync("Uninstall");
         await Cluster.RunAsync("helm install zab hocon/chart --set image=other");
         await ServesAsync("newer");
+
+        // All pods are emptied by mistake.
+        Set("seedNodesFor", "''");
+        await FollowAsync("Seed nodes");
+        await Cluster.RunAsync("for n in 0 1 2; do kubectl exec zab-$n -- sh /etc/zab/replace-data --empty; done");
+        await FollowAsync("Seed nodes", 1);
+        await Cluster.UntilAsync($"({Zab} status 2>&1 || true) | grep 'no leader.*1, 2 and 3 have lost data'");
     }
 
     [OptInFact(ImageTests.Switch)]
