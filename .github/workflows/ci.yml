@@ -26,7 +26,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, windows-latest, macos-latest]
+        os: [ubuntu-latest, ubuntu-24.04-arm, windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -35,7 +35,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet test --configuration Release
 
   linux:
@@ -43,8 +43,13 @@ jobs:
       fail-fast: false
       matrix:
         # The part "test" includes install, build, simulation, servers and nemesis.
-        command: [run format, run test, run upgrades, run windows, run turkish, run containers, run docs, release]
-    runs-on: ubuntu-latest
+        command:
+          [run format, run test, run upgrades, run windows, run platforms, run turkish, run containers,
+           run docs, release]
+        os: [ubuntu-latest]
+        # Only a real Arm processor shows its memory ordering.
+        include: [{ command: run nemesis, os: ubuntu-24.04-arm }]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     # The tests need Debian's packages, root, network namespaces, ptrace, and an init process that reaps orphans.
     container:
@@ -63,7 +68,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       # The scripts install Helm, kubectl, Kubernetes' control plane and etcd with it.
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -43,9 +43,10 @@ public sealed class WriteNotices : Task
     public override bool Execute()
     {
         var notices = new StringBuilder(Introduction);
-        var packages = Assets.GroupBy(asset => asset.GetMetadata("NuGetPackageId"))
-            .OrderBy(package => package.Key, StringComparer.OrdinalIgnoreCase);
-        foreach (var package in packages) notices.Append(Describe(package.Key, package.First()));
+        var packages = Assets
+            .GroupBy(asset => (Id: asset.GetMetadata("NuGetPackageId"), asset.GetMetadata("NuGetPackageVersion")))
+            .OrderBy(package => package.Key.Id, StringComparer.OrdinalIgnoreCase);
+        foreach (var package in packages) notices.Append(Describe(package.Key.Id, package.First()));
         for (var i = 0; i < _texts.Count; i++) notices.Append($"\n======== Text {i + 1} ========\n\n{_texts[i]}\n");
         File.WriteAllText(Destination, notices.ToString());
         return !Log.HasLoggedErrors;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>Guards the CI parts <c>turkish</c> and <c>windows</c>, which would also pass on an ordinary host.</summary>
+/// <summary>Guards the CI parts for other cultures and platforms, which would also pass on an ordinary host.</summary>
 public sealed class TestHostTests
 {
     [Fact]
@@ -13,5 +13,7 @@ public sealed class TestHostTests
         Assert.Equal(isTurkish ? "ı 1,5" : "i 1.5", $"I {1.5}".ToLower(CultureInfo.CurrentCulture));
         if (Environment.GetEnvironmentVariable("ZAB_TEST_SYSTEM") is { } system)
             Assert.True(OperatingSystem.IsOSPlatform(system), $"The tests do not run on {system}.");
+        if (Environment.GetEnvironmentVariable("ZAB_TEST_DOTNET") is { } version)
+            Assert.Equal(version, $"{Environment.Version}");
     }
 }

@@ -40,6 +40,7 @@ internal static class Assets
 
     static Asset? Load(string name)
     {
+        if (name == BlazorScript.Name) name = BlazorScript.ResourceFor(Environment.Version.Major);
         using var resource = typeof(Assets).Assembly.GetManifestResourceStream(name);
         if (resource is null) return null;
         var packed = new MemoryStream();

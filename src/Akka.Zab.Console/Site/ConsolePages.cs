@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Client.Dispatch;
@@ -22,6 +23,7 @@ internal sealed class ConsolePages : IPages
 
     ConsolePages(PortContext context)
     {
+        if (BlazorScript.WarningFor(Environment.Version.Major) is { } warning) context.Log.Warning("{0}", warning);
         _recorder = new Recorder(context);
         _server = new Lazy<Task<PageServer>>(() => PageServer.StartAsync(context, _recorder));
     }

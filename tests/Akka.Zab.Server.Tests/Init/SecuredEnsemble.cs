@@ -25,6 +25,9 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
 
     public string Hosts => string.Join(',', Ids.Select(id => $"127.0.0.1:{ClientPort + id - 1}"));
 
+    /// <summary>The options with which a command connects as the superuser.</summary>
+    public string[] Login => ["--servers", Hosts, "--ca", PathOf("ca/ca.pem"), "--cert", PathOf("admin/admin.pem")];
+
     /// <summary>Starts a server's process from its arguments.</summary>
     public Func<string[], ZabProcess> Launch { get; init; } = ZabProcess.Start;
 
@@ -66,8 +69,7 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     /// <summary>Runs a command as the superuser, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] words)
     {
-        var (exitCode, output, errors) = await InProcessCommand.RunAsync(
-            [.. words, "--servers", Hosts, "--ca", PathOf("ca/ca.pem"), "--cert", PathOf("admin/admin.pem")]);
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync([.. words, .. Login]);
         Assert.True(exitCode == 0, errors);
         return output;
     }

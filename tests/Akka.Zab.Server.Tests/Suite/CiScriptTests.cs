@@ -118,7 +118,7 @@ public sealed class CiScriptTests : IDisposable
     Task<(int ExitCode, string Output)> RunAsync(
         string arguments, string ci = "true", string results = "Passed: 1", string failing = "")
     {
-        foreach (var file in (string[])[".ci/run", ".ci/coverage", "README.md"])
+        foreach (var file in (string[])[".ci/run", ".ci/tools", ".ci/coverage", "README.md"])
             _clone.Write(file, File.ReadAllBytes(Path.Combine(Repository.Folder, file)));
         _clone.Write("bin/id", "#!/bin/sh\necho 1000");
         _clone.Write("bin/dotnet", $"""
