@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Zab.Admin.Metrics;
@@ -216,8 +215,8 @@ internal static class ServerAnswers
         json["session_timeout"] = connection.TimeoutMs;
         json["last_cxid"] = last.Xid;
         json["last_zxid"] = last.Zxid;
-        json["last_response_time"] = last.AnsweredAt * 1000 / Stopwatch.Frequency;
-        json["last_latency"] = last.Latency * 1000 / Stopwatch.Frequency;
+        json["last_response_time"] = StopwatchTicks.ToMilliseconds(last.AnsweredAt);
+        json["last_latency"] = StopwatchTicks.ToMilliseconds(last.Latency);
         json["min_latency"] = traffic.LatencyMinMs;
         json["avg_latency"] = traffic.LatencyAverageMs;
         json["max_latency"] = traffic.LatencyMaxMs;

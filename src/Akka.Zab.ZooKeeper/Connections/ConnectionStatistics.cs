@@ -13,9 +13,9 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// The shortest latency, in stopwatch ticks; <see cref="long.MaxValue"/> if there is none.
 /// </param>
 /// <param name="LatencyMax">The longest.</param>
-/// <param name="LatencySum">The sum.</param>
+/// <param name="LatencySum">The sum. With 1,000 requests in flight, a long would overflow after 107 days.</param>
 internal readonly record struct ConnectionStatistics(
-    long Received, long Sent, long Outstanding, long Answered, long LatencyMin, long LatencyMax, long LatencySum)
+    long Received, long Sent, long Outstanding, long Answered, long LatencyMin, long LatencyMax, double LatencySum)
 {
     /// <summary>Nothing yet.</summary>
     public static ConnectionStatistics None => new(0, 0, 0, 0, long.MaxValue, 0, 0);
@@ -36,5 +36,5 @@ internal readonly record struct ConnectionStatistics(
         Math.Max(a.LatencyMax, b.LatencyMax),
         a.LatencySum + b.LatencySum);
 
-    static double Milliseconds(long ticks) => ticks * 1000.0 / Stopwatch.Frequency;
+    static double Milliseconds(double ticks) => ticks * 1000.0 / Stopwatch.Frequency;
 }

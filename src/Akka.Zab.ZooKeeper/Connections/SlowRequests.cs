@@ -27,5 +27,5 @@ internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, SlowLog l
         ? stages.Describe(last.Zxid, last.AnsweredAt - last.Latency, last.AnsweredAt)
         : "";
 
-    static long Milliseconds(long ticks) => Math.Max(0, ticks) * 1000 / Stopwatch.Frequency;
+    static long Milliseconds(long ticks) => StopwatchTicks.ToMilliseconds(Math.Max(0, ticks));
 }

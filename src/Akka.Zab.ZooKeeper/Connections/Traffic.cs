@@ -8,7 +8,7 @@ internal struct Traffic()
     long _answered;
     long _latencyMin = long.MaxValue;
     long _latencyMax;
-    long _latencySum;
+    double _latencySum;
 
     /// <summary>So many frames were received.</summary>
     public void Receive(int frames) => _received += frames;
@@ -20,7 +20,7 @@ internal struct Traffic()
     public void Answer(int requests, long latency)
     {
         _answered += requests;
-        _latencySum += latency * requests;
+        _latencySum += (double)latency * requests;
         _latencyMin = Math.Min(_latencyMin, latency);
         _latencyMax = Math.Max(_latencyMax, latency);
     }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Jute;
 
 namespace Akka.Zab.ZooKeeper.Words;
@@ -38,5 +38,5 @@ internal static class ConnectionAnswers
             $",minlat={traffic.LatencyMinMs},avglat={(long)traffic.LatencyAverageMs},maxlat={traffic.LatencyMaxMs}");
     }
 
-    static long Milliseconds(long ticks) => ticks * 1000 / Stopwatch.Frequency;
+    static long Milliseconds(long ticks) => StopwatchTicks.ToMilliseconds(ticks);
 }
