@@ -29,7 +29,7 @@ internal static class DataOwner
     {
         try
         {
-            using var connection = new SqliteConnection(SqliteFile.ConnectionString(path));
+            using var connection = SqliteLibrary.CreateConnection(SqliteFile.ConnectionString(path));
             connection.Open();
             Verify(connection, serverId);
         }

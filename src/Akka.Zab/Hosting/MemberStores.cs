@@ -91,7 +91,7 @@ internal sealed class MemberStores : Setup, IDisposable
         {
             var plugIn = config.GetConfig(settings.Snapshots.Key);
             var options = new SqliteConnectionStringBuilder(plugIn.GetString("connection-string")) { Pooling = false };
-            using var connection = new SqliteConnection(options.ToString());
+            using var connection = SqliteLibrary.CreateConnection(options.ToString());
             connection.Open();
             var rows = new SnapshotRows(plugIn, connection);
             read((name, criteria, take) => rows.Find(name, criteria, take));

@@ -28,7 +28,7 @@ internal static class SqliteFile
             ConnectionPool.Close(connectionString);
             // SQLite gives the write-ahead log the mode of its database.
             OwnerOnly.CreateFile(path);
-            using var connection = new SqliteConnection(connectionString);
+            using var connection = SqliteLibrary.CreateConnection(connectionString);
             connection.Open();
             Pragma(connection, "fullfsync = ON");
             var mode = Pragma(connection, "journal_mode = WAL");
@@ -59,7 +59,7 @@ internal static class SqliteFile
     {
         try
         {
-            using var connection = new SqliteConnection($"{ConnectionString(path)};Pooling=False");
+            using var connection = SqliteLibrary.CreateConnection($"{ConnectionString(path)};Pooling=False");
             connection.Open();
             Pragma(connection, "fullfsync = ON");
             if (JournalTable.Of(connection, plugIn) is var table && table.IsExclusive())
@@ -79,7 +79,7 @@ internal static class SqliteFile
             OwnerOnly.CreateFile(path);
             // An overlay file system copies a file when it is first opened for writing, which changes its identity.
             // That must precede MissingFiles. Only SQLite can close the file without releasing this process's locks.
-            using var connection = new SqliteConnection($"{ConnectionString(path)};Pooling=False");
+            using var connection = SqliteLibrary.CreateConnection($"{ConnectionString(path)};Pooling=False");
             connection.Open();
         }
         catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)

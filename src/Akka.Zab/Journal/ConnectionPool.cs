@@ -8,7 +8,7 @@ internal static class ConnectionPool
     /// <summary>Closes the idle connections that were opened with a connection string. The last one checkpoints the file.</summary>
     public static void Close(string connectionString)
     {
-        using var connection = new SqliteConnection(connectionString);
+        using var connection = SqliteLibrary.CreateConnection(connectionString);
         SqliteConnection.ClearPool(connection);
     }
 }

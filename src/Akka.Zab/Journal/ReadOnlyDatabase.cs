@@ -18,7 +18,7 @@ internal sealed class ReadOnlyDatabase : IDisposable
     private ReadOnlyDatabase(string path)
     {
         this.path = path;
-        Connection = new SqliteConnection(
+        Connection = SqliteLibrary.CreateConnection(
             new SqliteConnectionStringBuilder { DataSource = path, Mode = SqliteOpenMode.ReadOnly, Pooling = false }.ToString());
         Connection.Open();
     }
