@@ -11,7 +11,8 @@ public sealed class ServiceTests : IDisposable
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    // A unit also lists the target of a linked folder, and the temporary folder may be one.
+    readonly string _folder = RealPath.Of(Directory.CreateTempSubdirectory("zab-test-").FullName);
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

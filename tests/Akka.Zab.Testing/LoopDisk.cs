@@ -13,7 +13,9 @@ public sealed class LoopDisk : IDisposable
     {
         Folder = Directory.CreateDirectory(folder).FullName;
         new Command("mount", "-o", "loop", ImageOf(folder), folder).Run();
-        _device = File.ReadLines("/proc/mounts").Select(line => line.Split(' ')).Last(mount => mount[1] == Folder)[0];
+        // Unlike a search of /proc/mounts, findmnt resolves the links in the folder's path.
+        using var findmnt = new Command("findmnt", "--noheadings", "--output=SOURCE", "--mountpoint", Folder).Start();
+        _device = findmnt.StandardOutput.ReadLine() ?? throw new IOException($"{Folder} is not mounted.");
     }
 
     public string Folder { get; }

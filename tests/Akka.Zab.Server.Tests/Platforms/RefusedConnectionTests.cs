@@ -16,9 +16,8 @@ public sealed class RefusedConnectionTests
     [Fact]
     public async Task A_closed_port_is_reported_as_refused()
     {
-        using var bound = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        bound.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var port = new DnsEndPoint("127.0.0.1", ((IPEndPoint)bound.LocalEndPoint!).Port);
+        // The port must not be bound: macOS would then drop the attempt instead of refusing it.
+        var port = new DnsEndPoint("127.0.0.1", FreePorts.One());
 
         var error = await Assert.ThrowsAsync<SocketException>(
             () => QuorumConnection.ConnectAsync(port, TimeSpan.FromMinutes(1), CancellationToken.None));

@@ -98,8 +98,9 @@ public sealed class DataFolderTests : IDisposable
             return;
         }
 
+        // SQLite resolves links, and a Mac's temporary folder is behind one.
         Assert.Equal(
-            $"The file {path} holds the data of server {owner}, but akka.zab.server-id is {server}.",
+            $"The file {RealPath.Of(path)} holds the data of server {owner}, but akka.zab.server-id is {server}.",
             Assert.Throws<ConfigurationException>(() => DataOwner.Verify(path, server)).Message);
         Insert(connectionString, DataOwner.PersistenceId(server));
         DataOwner.Verify(path, server);

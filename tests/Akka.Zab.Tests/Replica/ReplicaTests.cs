@@ -377,7 +377,9 @@ public class ReplicaTests : ActorTest
     public void The_audit_log_has_the_ephemeral_znodes_that_go_with_their_session_once()
     {
         var replica = Sys.ActorOf(ReplicaActor.Props(whenSessionEnds: new AuditLog(Sys.Log).TellEnd));
-        var line = $"session=0xc8\tuser={Environment.UserName}\toperation=ephemeralZNodeDeletionOnSessionCloseOrExpire\tznode=";
+        // A user id without an account has no name, and the log leaves out empty fields.
+        var user = Environment.UserName is { Length: > 0 } name ? $"user={name}\t" : "";
+        var line = $"session=0xc8\t{user}operation=ephemeralZNodeDeletionOnSessionCloseOrExpire\tznode=";
         EventFilter.Info(start: line).Expect(0, TimeSpan.FromSeconds(3), () =>
         {
             // The server starts with it.
