@@ -68,7 +68,7 @@ internal static class CommandDetails
 
             It needs the permission that lists sessions: the role read in akka.zab.admin.roles, or dump in
             akka.zab.four-letter-words. The superuser has that role. By default, so do clients with a certificate, and
-            those on a loopback address, as with 'zab dev'. After 'zab init', use admin/env.sh.
+            those on a loopback address, as with 'zab dev'. After 'zab init', use admin/env.sh or env.ps1.
 
             JSON: an array of members with address, roles, status and reachable.
             """,

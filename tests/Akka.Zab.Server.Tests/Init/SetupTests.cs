@@ -44,6 +44,20 @@ public sealed class SetupTests : IDisposable
     }
 
     [Fact]
+    public void PowerShell_gets_the_variables_of_the_superuser()
+    {
+        Write(Plan("a,[2001:db8::7]"));
+
+        Assert.Equal(
+            [
+                "$env:ZAB_SERVERS = 'a:2281,[2001:db8::7]:2281'",
+                "$env:ZAB_CA = Join-Path $PSScriptRoot 'ca.pem'",
+                "$env:ZAB_CERT = Join-Path $PSScriptRoot 'admin.pem'",
+            ],
+            File.ReadLines(_files.PathOf("admin/env.ps1")).Skip(1));
+    }
+
+    [Fact]
     public void Git_ignores_the_whole_set_up()
     {
         Write(Plan("a"));

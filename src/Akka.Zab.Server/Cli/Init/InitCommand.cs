@@ -88,10 +88,11 @@ internal sealed class InitCommand
             yield return $"\nOn each host, as an account that owns those files, {first.Folders.Data} and {first.Folders.Backups}:";
             yield return $"  zab server --config {TerminalText.ShellWord($"{first.Folders.Config}/zab.conf")}";
         }
+        var logIn = OperatingSystem.IsWindows() ? $". {pathOf("admin/env.ps1")};" : $". {pathOf("admin/env.sh")} &&";
         yield return $"""
 
             Then, from here:
-              . {pathOf("admin/env.sh")} && zab status
+              {logIn} zab status
 
             console       https://{first.At(first.Ports.Http)}/, as {SetupPlan.Admin} with the password in {pathOf("admin/password")}
             metrics       /metrics there, as {SetupPlan.Monitor} with the password in {pathOf("monitoring/password")}

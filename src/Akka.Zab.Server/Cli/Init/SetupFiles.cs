@@ -46,6 +46,14 @@ internal sealed class SetupFiles
             export ZAB_CERT={TerminalText.PosixWord(Path.Combine(_folder, "admin", "admin.pem"))}
 
             """);
+        // Without the folder's name, the script is ASCII, which Windows PowerShell reads alike in every code page.
+        Add("admin/env.ps1", $"""
+            # Makes the zab commands connect as the superuser.
+            $env:ZAB_SERVERS = '{clientAddresses}'
+            $env:ZAB_CA = Join-Path $PSScriptRoot 'ca.pem'
+            $env:ZAB_CERT = Join-Path $PSScriptRoot 'admin.pem'
+
+            """);
     }
 
     /// <summary>
