@@ -26,27 +26,34 @@ if (Console.IsOutputRedirected)
     AnsiConsole.Profile.Capabilities.ColorSystem = ColorSystem.NoColors;
 }
 
-var parsed = CommandLineParser.Parse(ZabCommand.Create(), args);
-if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelpAction)
-{
-    UsageErrors.Write(parsed, Console.Error);
-    return ExitCode.Usage;
-}
+return args is ["server", ..] or ["migrate", "follow", ..] && WindowsService.IsThisProcess
+    ? WindowsService.Run(RunAsync)
+    : await RunAsync();
 
-try
+async Task<int> RunAsync()
 {
-    // The commands handle signals themselves.
-    return await parsed.InvokeAsync(
-        new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
-}
-catch (RefusedException refused)
-{
-    Console.Error.WriteLine($"zab: {refused.Message}");
-    return refused.Code;
-}
-catch (IOException e) when (args is not ["server" or "dev", ..])
-{
-    // For instance, standard output is a file on a full disk.
-    Console.Error.WriteLine($"zab: {Refusals.Sentence(e)}");
-    return ExitCode.Refused;
+    var parsed = CommandLineParser.Parse(ZabCommand.Create(), args);
+    if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelpAction)
+    {
+        UsageErrors.Write(parsed, Console.Error);
+        return ExitCode.Usage;
+    }
+
+    try
+    {
+        // The commands handle signals themselves.
+        return await parsed.InvokeAsync(
+            new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+    }
+    catch (RefusedException refused)
+    {
+        Console.Error.WriteLine($"zab: {refused.Message}");
+        return refused.Code;
+    }
+    catch (IOException e) when (args is not ["server" or "dev", ..])
+    {
+        // For instance, standard output is a file on a full disk.
+        Console.Error.WriteLine($"zab: {Refusals.Sentence(e)}");
+        return ExitCode.Refused;
+    }
 }

@@ -12,8 +12,8 @@ internal static class ExitCode
     public const int Usage = 2;
 
     /// <summary>
-    /// EX_DATAERR: a server's data needs an operator, so systemd must not restart it. Used only under systemd, because other
-    /// callers may rely on <see cref="Refused"/> for every failure.
+    /// EX_DATAERR: a server's data needs an operator, so it must not be restarted. Used only in a service, because
+    /// other callers may rely on <see cref="Refused"/> for every failure.
     /// </summary>
     public const int DataError = 65;
 

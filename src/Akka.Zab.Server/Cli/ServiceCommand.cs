@@ -36,6 +36,10 @@ internal static class ServiceCommand
 
     static int Run(ServerOptions options, string user)
     {
+        if (OperatingSystem.IsWindows())
+            Console.Error.WriteLine(
+                "warning: This command is for systemd. On Windows, register 'zab server' with sc.exe: "
+                + "see \"Run as a Windows service\" in the manual.");
         if (user.Length == 0 || user.Any(static c => char.IsWhiteSpace(c) || char.IsControl(c) || c == '%'))
             throw new RefusedException($"--user must be the name of an account, not \"{user.ReplaceLineEndings("\\n")}\".");
         var plan = ServerPlan.Read(options);

@@ -31,7 +31,7 @@ internal static partial class GivenFiles
 
     /// <summary>Returns the settings with relative paths, except for the data folder.</summary>
     public static IEnumerable<string> Relative(SectionSetting settings) =>
-        _all[1..].Where(name => Text(settings, name) is { Length: > 0 } file && !Path.IsPathRooted(file));
+        _all[1..].Where(name => Text(settings, name) is { Length: > 0 } file && !Path.IsPathFullyQualified(file));
 
     /// <summary>Rejects paths that are probably mistakes, such as unexpanded shell syntax or stray white space.</summary>
     /// <exception cref="ConfigurationException">A path is rejected.</exception>

@@ -37,7 +37,7 @@ internal static class ServerConfig
         var complete = ConfigurationFactory.ParseString(Fixed)
             .WithFallback(RenamedSeedNodes(config, settings.SystemName))
             .WithFallback(config)
-            .WithFallback(settings.Log.IsJson ? ConfigurationFactory.ParseString(JsonLogger.Settings) : ConfigurationFactory.Empty)
+            .WithFallback(Loggers(settings.Log))
             .WithFallback(ConfigurationFactory.FromResource(Defaults, typeof(ServerConfig).Assembly))
             .WithFallback(ConfigurationFactory.FromResource(
                 "Akka.Zab.Client.reference.conf", typeof(ZabMessageSerializer).Assembly))
@@ -62,6 +62,11 @@ internal static class ServerConfig
                 $"akka.remote.dot-netty.tcp.public-hostname = \"{self.Host}\""))
             : complete;
     }
+
+    /// <summary>Akka.NET's own loggers write only text, and nothing at all in a Windows service.</summary>
+    static Config Loggers(LogSettings log) => log.IsJson || !Environment.UserInteractive
+        ? ConfigurationFactory.ParseString(JsonLogger.Settings)
+        : ConfigurationFactory.Empty;
 
     static Config RenamedSeedNodes(Config config, string? systemName)
     {

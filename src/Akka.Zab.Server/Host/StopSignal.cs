@@ -75,7 +75,8 @@ internal sealed class StopSignal : IDisposable
         Request($"received {signal}");
     });
 
-    void Request(string reason)
+    /// <summary>Asks the process to stop. The first reason is kept.</summary>
+    public void Request(string reason)
     {
         if (Reason.Length == 0) Reason = reason;
         _end.Change(ExitTimeout - OutputTimeout, Timeout.InfiniteTimeSpan);

@@ -6,7 +6,7 @@ using Akka.Zab.Server.Host.Logs;
 // Released HOCON type strings name this namespace, so it does not follow the folder.
 namespace Akka.Zab.Server.Logs;
 
-/// <summary>Passes Akka.NET's log events to <see cref="JsonLines"/>.</summary>
+/// <summary>Passes Akka.NET's log events to <see cref="JsonLines"/>, or to a Windows service's text log.</summary>
 internal sealed class JsonLogger : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     /// <summary>The settings that replace Akka.NET's default loggers.</summary>

@@ -28,6 +28,20 @@ internal static class ServerLog
         logging.Join(StopSignal.OutputTimeout);
     }
 
+    /// <summary>Appends a line of plain text to a log whose settings are unknown, if the file can be written.</summary>
+    public static void TryAppend(string file, string line)
+    {
+        try
+        {
+            using var log = new LogWriter(new RotatingFile(file, long.MaxValue, 1));
+            log.WriteLine($"{DateTime.UtcNow:u} {line}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // This failure must not hide the one that the line reports.
+        }
+    }
+
     static void LogUnhandled(object sender, UnhandledExceptionEventArgs e) => WriteLast(new Error(
         e.ExceptionObject as Exception, "zab", typeof(ServerLog), "This server exits after an unhandled exception."));
 
