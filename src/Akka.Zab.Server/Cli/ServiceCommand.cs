@@ -80,7 +80,7 @@ internal static class ServiceCommand
                 ?? account.Obstacle(Path.Combine(AppContext.BaseDirectory, "zab.dll"), execute: false)
                 ?? account.Obstacle(RuntimeEnvironment.GetRuntimeDirectory(), execute: true),
             "Install zab and .NET for all accounts, then generate the unit again. Example: "
-                + "dotnet tool install --tool-path /opt/zab Akka.Zab.Server");
+                + "dotnet publish src/Akka.Zab.Server -o /opt/zab");
         Warn(account.Obstacle(configFile, execute: false), "Let it read the settings, for example with chown.");
 
         void Warn(string? obstacle, string remedy)
