@@ -35,13 +35,14 @@ public sealed class RestoreTests(CrashImage image) : IClassFixture<CrashImage>, 
         // The client cannot close its session without a quorum.
         for (var id = 3; id >= 1; id--) await _ensemble.StopAsync(id);
         var original = _ensemble.Ports.Select(port => new TcpListener(IPAddress.Loopback, port)).ToList();
-        original.ForEach(listener => listener.Start());
         _ensemble.Move();
 
         for (var id = fromSnapshot ? 1 : 2; id <= 3; id++) Directory.Delete(_ensemble.DataOf(id), recursive: true);
         var jump = new Jump(SequenceNumbers: 1000);
         await using (var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(1)))
             await (fromSnapshot ? stored.RestoreAsync(backup, jump) : stored.BeginAsync(jump));
+        // Akka.NET's transport does not wait for its threads at a shutdown, so an old server's last dial can be late.
+        original.ForEach(listener => listener.Start());
         for (var id = 1; id <= 2; id++) _ensemble.Start(id);
         await _ensemble.AllServeAsync(1, 2);
         _ensemble.Start(3);
