@@ -140,7 +140,9 @@ public sealed class WorkLifetimeTests(DenyOpenServer server)
         await StartAsync(host);
         Environment.ExitCode = 0;
         _end.SetException((Exception)Activator.CreateInstance(failure)!);
-        await host.WaitForShutdownAsync().WaitAsync(OneServer.Patience);
+        var thrown = await Record.ExceptionAsync(() => host.WaitForShutdownAsync().WaitAsync(OneServer.Patience));
+        // From .NET 11 on, the host also rethrows the failure.
+        Assert.Equal(Environment.Version.Major >= 11 ? failure : null, thrown?.GetType());
         Assert.Equal(1, Environment.ExitCode);
         Environment.ExitCode = 0;
     }
