@@ -38,7 +38,8 @@ internal sealed record Release(Version Version, string Commit)
         var sources = Path.Combine(folder, "sources.tar");
         await new Command(Git, "-C", Repository.Folder, "archive", "--output", sources, Commit).OutputAsync();
         await TarFile.ExtractToDirectoryAsync(sources, folder, overwriteFiles: false);
-        var project = Path.Combine(folder, "src", "Akka.Zab.Server");
+        // NuGet loses the references of a project whose path has a link.
+        var project = Path.Combine(RealPath.Of(folder), "src", "Akka.Zab.Server");
         await new Command(
             Command.DotNetHost, "build", project, "-c", "Release", "-m:1", "-nodeReuse:false", QuickBuild,
             $"-p:Version={BuiltVersion}").OutputAsync();
