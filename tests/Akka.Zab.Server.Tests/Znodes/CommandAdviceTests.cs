@@ -32,6 +32,32 @@ public sealed class CommandAdviceTests(ScriptServer server) : IClassFixture<Scri
     }
 
     [Fact]
+    public async Task A_command_in_a_terminal_says_once_that_it_waits_for_a_server()
+    {
+        await using var proxy = FaultyProxy.Start(server.Address);
+        proxy.Become(Fault.Reset);
+        await using var zab = ZabProcess.StartScript(
+            $"127.0.0.1:{proxy.Port}", "SHELL=/bin/sh exec script -qec 'exec $ZAB ls /' /dev/null");
+
+        var line = await zab.LineAsync("Still trying");
+        proxy.Become(Fault.None);
+
+        Assert.Contains($"127.0.0.1:{proxy.Port} (", line);
+        Assert.Equal(0, await zab.ExitAsync());
+        Assert.Contains("zookeeper", zab.Output);
+        Assert.Equal(2, zab.Output.Split("Still trying").Length);
+    }
+
+    [Fact]
+    public async Task A_command_in_a_script_prints_only_its_error_without_a_server()
+    {
+        var output = await server.RunAsync(
+            $"$ZAB lock --wait 0 --servers 127.0.0.1:{FreePorts.One()} /none -- true", exitCode: 1);
+
+        Assert.StartsWith("zab: No server answered in time", Assert.Single(output.Split('\n')));
+    }
+
+    [Fact]
     public async Task A_lock_that_waits_in_a_terminal_names_the_holder_in_escaped_form()
     {
         var node = await HoldAsync("/shown", "web\e[2J\n1", Acl.Open);

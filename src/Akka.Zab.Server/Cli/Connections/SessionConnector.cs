@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Transport;
+using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Connections;
 
@@ -10,17 +11,19 @@ namespace Akka.Zab.Server.Cli.Connections;
 internal static class SessionConnector
 {
     /// <summary>Connects. Gives up before the timeout if TLS fails with every server, because a retry cannot help.</summary>
+    /// <remarks>On a terminal, it prints one line once every server has failed.</remarks>
     /// <exception cref="RefusedException">No server accepted the client, and TLS failed with at least one.</exception>
     public static async Task<ZabClient> ConnectAsync(string servers, ZabClientOptions options, ClientTls? tls, CancellationToken stop)
     {
         var addresses = ConnectString.Parse(servers).Servers;
-        var allFailed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var allFailed = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var reports = new ServerReport?[addresses.Count];
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var diagnosis = DiagnoseAsync();
         try
         {
-            return await ZabClient.ConnectAsync(servers, options with { OnUnreachable = _ => allFailed.TrySetResult() }, attempt.Token);
+            var observed = options with { OnUnreachable = failures => allFailed.TrySetResult(failures) };
+            return await ZabClient.ConnectAsync(servers, observed, attempt.Token);
         }
         catch (Exception e) when (e is OperationTimeoutException or OperationCanceledException && !stop.IsCancellationRequested && reports.Any(IsTlsFailure))
         {
@@ -38,7 +41,15 @@ internal static class SessionConnector
             await await Task.WhenAny(allFailed.Task, Task.Delay(options.AttemptTimeout, attempt.Token));
             await Task.WhenAll(addresses.Select(
                 async (address, i) => reports[i] = await ServerReport.AskAsync(address, tls, WordClient.DefaultTimeout(tls), attempt.Token)));
-            if (reports.All(IsTlsFailure)) await attempt.CancelAsync();
+            if (reports.All(IsTlsFailure))
+            {
+                await attempt.CancelAsync();
+            }
+            else if (!Console.IsErrorRedirected)
+            {
+                var failures = TerminalText.Escape(await allFailed.Task.WaitAsync(attempt.Token));
+                await StandardStreams.NotifyAsync($"No server has answered: {failures}. Still trying.", attempt.Token);
+            }
         }
     }
 

@@ -62,9 +62,8 @@ internal sealed class WaitNotice : IAsyncDisposable
             await Task.Delay(delay, stop);
             if (await FindHolderAsync(client, path, stop) is not { } holder || holder == shown) continue;
             shown = holder;
-            var line = $"zab: Waiting for the lock {TerminalText.Escape(path)}, held by {holder}.";
-            // A paused terminal blocks the write, which must delay neither the session nor the program.
-            await Task.Run(() => Console.Error.WriteLine(line), stop).WaitAsync(stop);
+            var line = $"Waiting for the lock {TerminalText.Escape(path)}, held by {holder}.";
+            await StandardStreams.NotifyAsync(line, stop);
         }
     }
 }

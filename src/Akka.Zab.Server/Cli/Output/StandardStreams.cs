@@ -32,6 +32,10 @@ internal static class StandardStreams
         return new MemoryStream(ReadTyped(Console.In));
     }
 
+    /// <summary>Prints to standard error. A paused terminal blocks the write, but not a cancelled caller.</summary>
+    public static Task NotifyAsync(string line, CancellationToken cancellationToken) =>
+        Task.Run(() => Console.Error.WriteLine($"zab: {line}"), cancellationToken).WaitAsync(cancellationToken);
+
     /// <summary>Reads up to Ctrl-Z, which a console in UTF-16 passes on as a character.</summary>
     public static byte[] ReadTyped(TextReader console)
     {
