@@ -56,6 +56,7 @@ public sealed class HttpPortTests : IDisposable
         await using var ensemble = await ServerProcesses.StartWithHttpAsync();
         var first = ensemble.HttpPort;
         Assert.Contains($"http://127.0.0.1:{first}, http://127.0.0.1:{first + 1}, http://127.0.0.1:{first + 2}", ensemble.Dev.Output);
+        Assert.Contains($"console at http://127.0.0.1:{first}/", ensemble.Dev.Output);
 
         using var http = new HttpClient();
         for (var port = first; port < first + 3; port++)

@@ -78,7 +78,11 @@ internal sealed class DevEnsemble(DevOptions options)
     {
         var taken = options.Ids.Where(id => BindError(options.AdminPort + id - 1) is not null).ToArray();
         var open = options.Ids.Except(taken).Select(options.HttpAddress).ToArray();
-        if (open.Length > 0) Say($"HTTP at {string.Join(", ", open)}");
+        if (open is [var first, ..])
+        {
+            Say($"HTTP at {string.Join(", ", open)}");
+            Say($"console at {first}/");
+        }
         foreach (var id in taken)
             Say($"warning: port {options.AdminPort + id - 1} is in use, so server {id} has no HTTP port; "
                 + "choose others with --http-port");
