@@ -125,7 +125,9 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
     private HistoryUnavailableException NotRetained() => new(
         HistoryUnavailableReason.NotRetained,
         $"The server's history only goes back to {Describe(FirstOf(Extent.Ranges[0]))}. "
-        + "The settings akka.zab.history.retention and akka.zab.history.max-size say how much it keeps.");
+        + (Extent.FirstZxid == 0
+            ? "It starts with the empty tree, so nothing has expired. Give a later point, or 0x0 for that tree."
+            : "The settings akka.zab.history.retention and akka.zab.history.max-size say how much it keeps."));
 
     private HistoryUnavailableException Behind() => new(
         HistoryUnavailableReason.Unreadable,

@@ -30,6 +30,19 @@ public sealed class HistoryQueryTests
     }
 
     [Fact]
+    public void A_time_before_a_new_ensemble_does_not_blame_the_retention()
+    {
+        using var history = new RecordedHistory();
+        history.Add(Create("/a"));
+
+        var message = Refused(
+            HistoryUnavailableReason.NotRetained, () => history.Resolve(HistoryPoint.FromTime(Start.AddHours(-1))));
+
+        Assert.Contains("starts with the empty tree", message);
+        Assert.DoesNotContain("retention", message);
+    }
+
+    [Fact]
     public void Missing_history_is_explained()
     {
         using var history = new RecordedHistory(recordsFromStart: false);
