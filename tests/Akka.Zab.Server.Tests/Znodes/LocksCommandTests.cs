@@ -62,16 +62,17 @@ public sealed class LocksCommandTests(ScriptServer server) : IClassFixture<Scrip
         Assert.Equal("b", $"{(await OnlyAsync("/h"))["waiters"]![0]!["client"]}");
     }
 
-    [Theory]
-    [InlineData("/db/leader"), InlineData("/db/lock-0000000001")]
-    public async Task The_answer_says_whose_locks_are_known(string znode)
+    [Theory, Trait("Tier", "System")]
+    [InlineData("/db/leader", true, true), InlineData("/db/lock-0000000001", true, true)]
+    [InlineData("/db/leader", false, true), InlineData("/db/lock-0000000001", false, false)]
+    public async Task A_terminal_or_an_empty_list_says_whose_locks_are_known(string znode, bool isTerminal, bool says)
     {
         await CreateAsync(znode, "a");
+        var command = $"$ZAB locks {_chroot}";
 
-        var (exitCode, _, errors) = await RunAsync("locks");
+        var output = await server.RunAsync(isTerminal ? $"SHELL=/bin/sh script -qec '{command}' /dev/null" : command);
 
-        Assert.Equal(0, exitCode);
-        Assert.Contains("Akka.Zab, Curator or kazoo", errors);
+        Assert.Equal(says, output.Contains("Akka.Zab, Curator or kazoo"));
     }
 
     [Fact]

@@ -29,6 +29,8 @@ internal static class LocksCommand
     private static void Print(string path, WaitQueue[] queues, DateTimeOffset now)
     {
         foreach (var line in queues.SelectMany(queue => Lines(queue, now))) Console.WriteLine(line);
+        // A scheduled job would log the note at every run.
+        if (queues is not [] && Console.IsErrorRedirected) return;
         var none = queues is [] ? $"No known lock was found at or below {TerminalText.Escape(path)}. " : "";
         Console.Error.WriteLine($"zab: {none}{RecipeReader.Scope}");
     }
