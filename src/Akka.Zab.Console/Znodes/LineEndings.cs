@@ -12,6 +12,9 @@ internal static partial class LineEndings
     /// <summary>The maximum number of lines compared of each version, because the time grows with its square.</summary>
     public const int MaxLines = 10_000;
 
+    /// <summary>The result of <see cref="Describe"/> for a text with several kinds of endings.</summary>
+    public const string Mixed = "mixed line endings";
+
     const int MaxCharacters = 2000;
 
     /// <summary>Replaces CRLF and CR by LF. Unlike <see cref="string.ReplaceLineEndings()"/>, it leaves Unicode's separators alone.</summary>
@@ -22,7 +25,7 @@ internal static partial class LineEndings
         [] or ["\n"] => "LF",
         ["\r\n"] => "CRLF",
         ["\r"] => "CR",
-        _ => "mixed line endings",
+        _ => Mixed,
     };
 
     /// <summary>Gives each line that remains its original ending, and each new line the most frequent one.</summary>

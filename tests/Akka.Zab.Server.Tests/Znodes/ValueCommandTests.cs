@@ -112,6 +112,33 @@ public sealed class ValueCommandTests(ScriptServer server) : IClassFixture<Scrip
         Assert.Contains("ö\"...(600 more characters)...\"ö", Describe(new string('ä', 1000), new string('ö', 1000)));
     }
 
+    [Theory]
+    [InlineData("\n", "\r\n", "LF -> CRLF"), InlineData("\r\n", "\n", "CRLF -> LF")]
+    [InlineData("\r", "\n", "CR -> LF"), InlineData("\n", "\n|\r\n", "LF -> mixed line endings")]
+    public void Changed_line_endings_do_not_crowd_out_another_change(string before, string after, string endings)
+    {
+        static string Text(string[] inTurn, int value) => string.Concat(
+            Enumerable.Range(0, 500).Select(n => $"limit{n}={(n == 300 ? value : 1)};{inTurn[n % inTurn.Length]}"));
+        var (old, now) = (Text([before], 1), Text(after.Split('|'), 2));
+
+        var shown = Describe(old, now);
+
+        Assert.Matches($@"limit300=1.*\({old.Length} bytes\) -> .*limit300=2.*\({now.Length} bytes\)", shown);
+        Assert.EndsWith($", apart from the line endings ({endings})", shown);
+        Assert.Equal($"only the line endings differ ({endings})", Describe(old, Text(after.Split('|'), 1)));
+    }
+
+    [Fact]
+    public void Unchanged_line_endings_are_shown_as_they_are()
+    {
+        var lines = string.Concat(Enumerable.Range(0, 500).Select(n => $"limit{n}=1;\r\n"));
+
+        var shown = Describe($"a=1\r\n{lines}b=1", $"a=2\r\n{lines}b=2");
+
+        Assert.Contains("a=2\\u000d\\u000a", shown);
+        Assert.DoesNotContain("line endings", shown);
+    }
+
     [Fact]
     public void Changes_that_fit_one_excerpt_keep_the_text_between_them()
     {

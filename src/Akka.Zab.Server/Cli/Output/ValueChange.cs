@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Akka.Zab.Pages.Znodes;
 
 namespace Akka.Zab.Server.Cli.Output;
 
@@ -17,25 +18,44 @@ internal static class ValueChange
         {
             var whole = TextDifference.Between(from, to);
             if (Math.Max(Length(from, ..whole.Old.End), Length(to, ..whole.New.End)) > TerminalText.PreviewLength)
-                return Describe(from, to, whole);
+                return DescribeWithoutEndings(from, to, whole) ?? Describe(from, to, whole, (from.Length, to.Length));
         }
         return $"{TerminalText.Preview(from)} -> {TerminalText.Preview(to)}";
     }
 
-    private static string Describe(byte[] from, byte[] to, TextDifference whole)
+    /// <summary>Compares texts whose changed line endings could crowd out other changes; null for all others.</summary>
+    private static string? DescribeWithoutEndings(byte[] from, byte[] to, TextDifference whole)
     {
-        var fits = Math.Max(Length(from, whole.Old), Length(to, whole.New)) <= MaxLength;
-        var (places, isComplete) = fits ? ([whole], true) : whole.Split(from, to);
+        if (Fits(from, to, whole) || !(from.Contains((byte)'\r') || to.Contains((byte)'\r'))) return null;
+        var (oldText, newText) = (Encoding.UTF8.GetString(from), Encoding.UTF8.GetString(to));
+        var (before, after) = (LineEndings.Describe(oldText), LineEndings.Describe(newText));
+        if (before == after && before != LineEndings.Mixed) return null;
+
+        var (old, now) = (Normalize(oldText), Normalize(newText));
+        return old.SequenceEqual(now)
+            ? $"only the line endings differ ({before} -> {after})"
+            : Describe(old, now, TextDifference.Between(old, now), (from.Length, to.Length))
+                + $", apart from the line endings ({before} -> {after})";
+
+        static byte[] Normalize(string text) => Encoding.UTF8.GetBytes(LineEndings.Normalize(text));
+    }
+
+    private static string Describe(byte[] from, byte[] to, TextDifference whole, (int Old, int New) storedBytes)
+    {
+        var (places, isComplete) = Fits(from, to, whole) ? ([whole], true) : whole.Split(from, to);
         var shown = places[..Math.Min(places.Count, MaxPlaces)];
         var rest = places.Count > MaxPlaces
             ? $", and {(isComplete ? "" : "at least ")}{Display.Count(places.Count - MaxPlaces, "more change")}"
             : "";
-        return $"{Excerpts(from, shown.ConvertAll(static place => place.Old))} -> "
-            + $"{Excerpts(to, shown.ConvertAll(static place => place.New))}{rest}";
+        return $"{Excerpts(from, shown.ConvertAll(static place => place.Old), storedBytes.Old)} -> "
+            + $"{Excerpts(to, shown.ConvertAll(static place => place.New), storedBytes.New)}{rest}";
     }
 
+    private static bool Fits(byte[] from, byte[] to, TextDifference place) =>
+        Math.Max(Length(from, place.Old), Length(to, place.New)) <= MaxLength;
+
     /// <summary>Quotes each place with its context; of a long one, both ends.</summary>
-    private static string Excerpts(byte[] text, List<Range> places)
+    private static string Excerpts(byte[] text, List<Range> places, int storedBytes)
     {
         var half = Math.Min(MaxLength, MaxTotal / places.Count) / 2;
         var start = Move(text, places[0].Start.Value, -Context);
@@ -48,7 +68,7 @@ internal static class ValueChange
             if (head < tail) Skip(head, tail, $"...({Display.Count(Length(text, head..tail), "more character")})...");
             end = Move(text, place.End.Value, Context);
         }
-        var size = end - start < text.Length ? $" ({text.Length} bytes)" : "";
+        var size = end - start < text.Length ? $" ({storedBytes} bytes)" : "";
         Skip(end, text.Length, end < text.Length ? "..." : "");
         return shown + size;
 
