@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>Prints the comparison in the project's README: medians with their units, the better one in bold.</summary>
@@ -20,10 +22,8 @@ internal static class ReadmeTable
         new("ext4-one", "One write on loopback, ext4 with a journal", " ms"),
         new("disk-1ms-16", "Writes of 16 clients per second, simulated 1 ms disks"),
         new("disk-1ms-4k", "Writes of 4 KB per second, simulated 1 ms disks"),
-        new("fleet-tls-resident", "A server's memory, with a fleet of 10,000 TLS sessions", " MiB"),
-        new("fleet-tls-anonymous", "The same without mapped files", " MiB"),
-        new("idle-90s-cpu", "An idle server's share of a core, after 90 seconds", " %"),
-        new("idle-10min-cpu", "The same after ten minutes", " %"),
+        new("fleet-tls-resident", "A server's memory, with 10,000 TLS sessions across three servers", " MiB"),
+        new("idle-10min-cpu", "An idle server's share of a core, after ten minutes", " %"),
     ];
 
     public static bool Has(string key) => Lines.Any(line => line.Key == key);
@@ -51,7 +51,15 @@ internal static class ReadmeTable
             (isBetter ? $"**{Median(line, system)}**" : Median(line, system)) + samples.Mark(line.Key, system);
 
         string Median(Line line, string system) =>
-            Table.Number(Samples.Median(samples.Of(system, line.Key)) * line.Scale) + line.Unit;
+            TwoDigits(Samples.Median(samples.Of(system, line.Key)) * line.Scale) + line.Unit;
+    }
+
+    /// <summary>Rounds to two significant digits, because the turns differ by more than the third.</summary>
+    private static string TwoDigits(double value)
+    {
+        var rounded = double.Parse(value.ToString("e1", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);
+        var decimals = rounded is > 0 and < 10 ? 1 - (int)Math.Floor(Math.Log10(rounded)) : 0;
+        return rounded.ToString($"n{decimals}", CultureInfo.InvariantCulture);
     }
 
     private sealed record Line(string Key, string Label, string Unit = "", double Scale = 1);

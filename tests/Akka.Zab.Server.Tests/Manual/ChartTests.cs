@@ -56,7 +56,7 @@ public sealed class ChartTests : IDisposable
     [Theory]
     [Trait("Tier", "System")]
     [InlineData("table", "| 40.0 | 10.0 (5.00 to 11.0) † | 4.00 |")]
-    [InlineData("readme-table", "| **40.0** | 10.0 † |")]
+    [InlineData("readme-table", "| **40** | 10 † |")]
     [InlineData("chart", ">Pipelined reads †<")]
     public async Task One_turn_with_busy_compilers_marks_its_result(string mode, string marked)
     {
@@ -79,9 +79,19 @@ public sealed class ChartTests : IDisposable
         var (exitCode, output) = await RunAsync(
             "readme-table", ["Akka.Zab\tfreeze\t2000", "ZooKeeper\tfreeze\t1500", "Akka.Zab\tget\t40"]);
 
-        Assert.Contains("| 2.00 s | **1.50 s** |", output, StringComparison.Ordinal);
+        Assert.Contains("| 2.0 s | **1.5 s** |", output, StringComparison.Ordinal);
         Assert.Contains("missing for these rows: get, set,", output, StringComparison.Ordinal);
         Assert.Equal(2, exitCode);
+    }
+
+    [Theory]
+    [InlineData("1278100", "1,300,000"), InlineData("106", "110"), InlineData("9.96", "10")]
+    [InlineData("1.04", "1.0"), InlineData("0.198", "0.20")]
+    public async Task The_readme_table_has_two_digits(string sample, string shown)
+    {
+        var (_, output) = await RunAsync("readme-table", [$"Akka.Zab\tget\t{sample}", $"ZooKeeper\tget\t{sample}"]);
+
+        Assert.Contains($"| {shown} | {shown} |", output, StringComparison.Ordinal);
     }
 
     [Theory]

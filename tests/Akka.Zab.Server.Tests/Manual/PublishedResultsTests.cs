@@ -19,8 +19,8 @@ public class PublishedResultsTests
         var parts = MarkdownPage.Read("src/docs/reference/benchmarks.md").Text.Split("\n## ")
             .ToDictionary(part => part.Split('\n')[0]);
 
-        Assert.NotEmpty(Rows(parts["This release"]));
-        Assert.Empty(Rows(parts["This release"]).Except(Rows(await PrintAsync("table"))));
+        Assert.NotEmpty(Rows(parts["Release 0.9"]));
+        Assert.Empty(Rows(parts["Release 0.9"]).Except(Rows(await PrintAsync("table"))));
         Assert.All(
             parts["Earlier releases"].Split("\n### ").Skip(1),
             section => Assert.Matches(@"^.*\n\nRelease \d+\.\d+", section));

@@ -156,7 +156,7 @@ public class WatchTableTests
         Assert.Equal((0L, 0, 0), (table.Count, table.PathCount, table.WatcherCount));
     }
 
-    /// <summary>What src/README.md says that a watch costs, with some room; what is allocated counts, garbage too.</summary>
+    /// <summary>The cost of a watch that the manual states, with a margin. Garbage counts too.</summary>
     [Fact]
     [Trait("Tier", "System")]
     public void A_hundred_thousand_watches_take_some_ten_megabytes_and_fire_each_once()
