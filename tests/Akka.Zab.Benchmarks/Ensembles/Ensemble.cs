@@ -202,6 +202,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
     public abstract Task<long> LiveHeapAsync(int id);
 
+    /// <summary>The command with which the system's own command-line client reads a znode.</summary>
+    public virtual Command GetCommand(string path) => throw new NotSupportedException($"{Name} has no znodes.");
+
     /// <summary>Sends SIGKILL. If the server has exited by itself, its log and exit code are kept.</summary>
     public void Kill(int id)
     {

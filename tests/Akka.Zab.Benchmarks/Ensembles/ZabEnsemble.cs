@@ -52,6 +52,9 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
         return await Mntr.ReadAsync(Port(id), "zk_gc_heap_bytes");
     }
 
+    public override Command GetCommand(string path) =>
+        ZabProcess.CommandFor(["get", "--servers", Hosts, path], ZabProgram);
+
     public string AkkaAddress(int id) => $"{Protocol}://zab@{Address(id)}:{AdvertisedPort(id)}";
 
     public string Log(int id) => Path.Combine(Folder(id), "server.log");

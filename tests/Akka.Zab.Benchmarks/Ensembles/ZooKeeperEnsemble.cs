@@ -37,6 +37,9 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
         return long.Parse(total.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2], CultureInfo.InvariantCulture);
     }
 
+    public override Command GetCommand(string path) => new(
+        ZooKeeperProcess.Java, "-cp", ClassPath, "org.apache.zookeeper.ZooKeeperMain", "-server", Hosts, "get", path);
+
     protected override void Configure(int id)
     {
         var members = Shape.Servers == 1 ? "" : string.Concat(Shape.Ids.Select(member =>

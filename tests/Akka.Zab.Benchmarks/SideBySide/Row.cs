@@ -61,6 +61,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("gap", "leader killed: longest time without an acknowledged write, ms", Part.Gap),
         LeaderFreezes.Row,
         .. IdleRows.Rows,
+        .. StartRows.Rows,
         Time("znode", "live heap for each of a million znodes with 131 bytes of data, bytes", Part.Million),
         Time("resident", "resident memory of a server with a million znodes, MiB", Part.Million),
         Time("restart", "restart of a killed follower with a million znodes, until it serves, s", Part.Million),
@@ -132,6 +133,9 @@ internal enum Part
 
     /// <summary>Servers without clients.</summary>
     Idle,
+
+    /// <summary>New processes of the servers and of the command-line client.</summary>
+    Start,
 
     /// <summary>A large tree.</summary>
     Million,

@@ -67,6 +67,8 @@ internal static class SideBySideRun
                 await RoundAsync(ShortRows.StartAsync, LeaderKills.RunAsync, "leader kills");
             foreach (var round in Rounds(Part.Million))
                 await EachAsync(both, MillionZnodes.RunAsync, round, watch);
+            foreach (var round in Rounds(Part.Start))
+                await EachAsync(both, StartRows.RunAsync, round, watch);
             foreach (var round in Rounds(Part.Freeze))
                 await EachAsync(both, LeaderFreezes.RunAsync, round, watch);
             foreach (var round in Rounds(Part.Idle))
