@@ -77,7 +77,8 @@ internal static class NetworkFindings
         {
             (Contact.SecretDiffers, _) => new(
                 FindingKind.WrongSecret, suspects, $"The secret of {these} differs from that of {those}",
-                "Give all servers the same akka.zab.secret, and restart those that you change."),
+                "Give all servers the same akka.zab.secret, and restart those that you change. "
+                + "But a copy for a restore drill must keep its own, and list only copies as members."),
             (Contact.TlsFails, _) => new(
                 FindingKind.TlsFailure, suspects, $"The TLS handshake of {these} with {those} fails",
                 "Check the certificate's CA, names and expiry, and which CAs each side trusts. "

@@ -63,8 +63,11 @@ internal sealed class Survey
     public bool IsQuorum(IEnumerable<int> servers) => Ensemble.Quorum.IsReachedBy(new ServerSet([.. servers]));
 
     /// <summary><c>zab3:4051</c>, the address of a server's Akka.Remote port.</summary>
-    public string AddressOf(int server) =>
-        Ensemble.Find(server) is { Host.Length: > 0 } member ? $"{member.Host}:{member.Port}" : "its address";
+    /// <remarks>A copy does not contact the stored addresses, and naming one would blame its original.</remarks>
+    public string AddressOf(int server) => Ensemble.Find(server) is { Host.Length: > 0 } member
+        && !States.Any(static state => state.Warnings.Contains(ServerCondition.Moved))
+        ? $"{member.Host}:{member.Port}"
+        : "its address";
 
     // Probes can wait behind a snapshot on a slow link, which is then busy and not broken.
     private Contact ViewOf(int one, int other) => this[one] is not { } state ? Contact.None

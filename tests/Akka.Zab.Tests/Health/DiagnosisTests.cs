@@ -62,6 +62,21 @@ public class DiagnosisTests
         Assert.Equal(0, Of("3 Looking 1=Silent 2=Silent").Missing);
 
     [Fact]
+    public void A_copy_does_not_say_that_a_server_of_its_original_is_down()
+    {
+        var (original, host) = (State("1 3=Refused"), Three.Members[2].Host);
+        static string Down(ServerState state) =>
+            $"{Diagnosis.Of([state]).Findings.Single(one => one.Kind == FindingKind.NotRunning)}";
+
+        Assert.Contains(host, Down(original));
+        Assert.DoesNotContain(host, Down(original with { Warnings = [ServerCondition.Moved] }));
+    }
+
+    [Fact]
+    public void A_copy_is_not_told_to_take_the_secret_of_its_original() => Assert.Contains(
+        "restore drill", $"{Assert.Single(Of("3 Looking 1=SecretDiffers 2=SecretDiffers").Findings)}");
+
+    [Fact]
     public void A_deposed_leader_does_not_count() =>
         Assert.Equal(2, Diagnosis.Of([State("1"), State("3") with { Leader = 2, Epoch = 2 }]).Leader);
 
