@@ -47,7 +47,7 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         var point = Find(await Cluster.RunAsync($"{Zab} create /state good; {Zab} stat /state"), @"(0x\w+)");
         await Cluster.RunAsync($"{Zab} set /state bad");
         await FollowAsync("Choose the backup");
-        await Cluster.RunAsync(ChartPage.Block("Restore").Replace("10m", point));
+        await Cluster.RunAsync(ChartPage.Block("Restore").Replace("14:05Z", point));
         await ServesAsync("good");
         Assert.NotEqual(first.Session, (await application.WorksAsync(servers: 3)).Session);
     }
@@ -59,12 +59,13 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await Cluster.RunAsync($"{Install} --wait; {Zab} create /state good");
         await FollowAsync("Keep a backup");
         await Cluster.RunAsync($"{Zab} set /state bad");
-        var restore = ChartPage.Block("Restore").Replace("/backups --at 10m", "/backups/zab.backup");
+        var restore = ChartPage.Block("Restore").Replace("/backups --at 14:05Z", "/backups/zab.backup");
         await Cluster.RefusesAsync("kubectl exec zab-1 -- sh /etc/zab/replace-data --empty", "still runs");
 
-        await Cluster.RefusesAsync(restore, "does not exist");
-        await FollowAsync("Restore", 1);
+        await Cluster.RefusesAsync(restore.Replace("from=zab-0", "from=zab-1"), "does not exist");
+        await Cluster.RunAsync($"from=zab-1; {ChartPage.Block("Restore", 1)}");
         await FollowAsync("Seed nodes");
+        await Cluster.RefusesAsync(ChartPage.Block("Keep a backup"), "No server answered");
         Set("seedNodesFor", "orders");
         await FollowAsync("Seed nodes", 1);
         await ServesAsync("bad");
@@ -87,6 +88,11 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await Cluster.RunAsync("for n in 0 1 2; do kubectl exec zab-$n -- sh /etc/zab/replace-data --empty; done");
         await FollowAsync("Seed nodes", 1);
         await Cluster.UntilAsync($"({Zab} status 2>&1 || true) | grep 'no leader.*1, 2 and 3 have lost data'");
+
+        await FollowAsync("Seed nodes");
+        var old = await Cluster.RunAsync("kubectl exec zab-0 -- sh -c 'ls -dt /data/old.* | head -n 1'");
+        await Cluster.RunAsync(restore.Replace("/backups/zab.backup", $"{old.Trim()}/history"));
+        await ServesAsync("newer");
     }
 
     [OptInFact(ImageTests.Switch)]
