@@ -4,6 +4,8 @@ namespace Akka.Zab.Server.Tests.Manual;
 [Trait("Tier", "System")]
 public class PublishedResultsTests
 {
+    private const string ReadmeSamples = "published.tsv";
+
     [Fact]
     public async Task The_readme_has_the_table_of_the_samples() => Assert.Contains(
         await PrintAsync("readme-table"), MarkdownPage.Read("README.md").Text, StringComparison.Ordinal);
@@ -13,24 +15,28 @@ public class PublishedResultsTests
         await PrintAsync("chart"),
         (await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/images/benchmarks.svg"))).Trim());
 
-    [Fact]
-    public async Task Each_row_of_the_manual_is_from_the_samples_or_names_an_earlier_release()
+    [Theory]
+    [InlineData("Release 0.9", ReadmeSamples), InlineData("Release 0.10", "published-0.10.tsv")]
+    public async Task Each_row_of_a_release_is_from_its_samples(string heading, string file)
     {
-        var parts = MarkdownPage.Read("src/docs/reference/benchmarks.md").Text.Split("\n## ")
-            .ToDictionary(part => part.Split('\n')[0]);
+        var rows = Rows(Parts().Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal)));
 
-        Assert.NotEmpty(Rows(parts["Release 0.9"]));
-        Assert.Empty(Rows(parts["Release 0.9"]).Except(Rows(await PrintAsync("table"))));
-        Assert.All(
-            parts["Earlier releases"].Split("\n### ").Skip(1),
-            section => Assert.Matches(@"^.*\n\nRelease \d+\.\d+", section));
-
-        static IEnumerable<string> Rows(string text) => text.Split('\n').Where(line => line.StartsWith('|'));
+        Assert.NotEmpty(rows);
+        Assert.Empty(rows.Except(Rows(await PrintAsync("table", file))));
     }
 
-    private static async Task<string> PrintAsync(string mode)
+    [Fact]
+    public void No_other_part_has_results_of_ZooKeeper() => Assert.Equal(
+        ["Release 0.9", "Release 0.10"],
+        Parts().Where(part => Rows(part).Any(row => row.Contains("ZooKeeper"))).Select(part => part.Split('\n')[0]));
+
+    private static string[] Parts() => MarkdownPage.Read("src/docs/reference/benchmarks.md").Text.Split("\n## ");
+
+    private static string[] Rows(string text) => [.. text.Split('\n').Where(line => line.StartsWith('|'))];
+
+    private static async Task<string> PrintAsync(string mode, string file = ReadmeSamples)
     {
-        var samples = Path.Combine(Repository.Folder, "tests/Akka.Zab.Benchmarks/published.tsv");
+        var samples = Path.Combine(Repository.Folder, "tests/Akka.Zab.Benchmarks", file);
         return (await ChartTests.Benchmarks(mode, samples).OutputAsync()).ReplaceLineEndings("\n").Trim();
     }
 }
