@@ -49,7 +49,7 @@ public sealed class PastReadTests(PastReadTests.DeletedApp app) : IClassFixture<
 
     [Theory]
     [InlineData("/znodes/app/a?at=now", HttpStatusCode.NotFound, "did not exist")]
-    [InlineData("/znodes/app?at=2001-01-01", HttpStatusCode.Gone, "akka.zab.history.retention")]
+    [InlineData("/znodes/app?at=2001-01-01", HttpStatusCode.Gone, "nothing has expired")]
     [InlineData("/znodes/app?at=0x7fff00000000", HttpStatusCode.BadRequest, "future")]
     [InlineData("/znodes/app?at=soon", HttpStatusCode.BadRequest, "is invalid")]
     [InlineData("/znodes/app?at=1m&zone=../Mars", HttpStatusCode.BadRequest, "time zone")]
