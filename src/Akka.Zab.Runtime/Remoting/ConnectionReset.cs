@@ -25,26 +25,38 @@ internal sealed class ConnectionReset
             Requirement.Check(Logging.GetLogger(system, typeof(ConnectionReset)));
     }
 
-    /// <summary>The name of the actor that Akka.Remote has for each connection, which is the only way to a DotNetty connection.</summary>
+    /// <summary>The name of Akka.Remote's actor for each connection, by which an outbound one is found.</summary>
     public static AkkaInternal Requirement { get; } = new(
         "the actor names of AkkaProtocolManager",
         "A member that stops hearing another one cannot reset their connection; SocketTransport does not need these names.",
         MatchesActorNames);
 
-    /// <summary>Closes the connections with these actor systems. On DotNetty, only outbound connections are closed.</summary>
+    /// <summary>
+    /// Closes the connections with these actor systems. On DotNetty, an inbound one is closed only if this system
+    /// writes to it.
+    /// </summary>
     /// <returns>True if there was any.</returns>
     public bool Reset(IEnumerable<Address> peers)
     {
         if (_transport is not null) return _transport.Reset(peers);
-        var managers = ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(["transports"]));
-        var open = (
-            from pattern in peers.Select(ActorPattern)
-            from connection in managers.SelectMany(ChildrenOf)
-            where FileSystemName.MatchesSimpleExpression(pattern, connection.Path.Name, ignoreCase: false)
-            select connection).ToList();
-        foreach (var connection in open) connection.Tell(new Disassociated(DisassociateInfo.Unknown));
+        var open = peers.SelectMany(peer => OutboundConnections(peer).Concat(Readers(peer))).ToList();
+        foreach (var actor in open) actor.Tell(new Disassociated(DisassociateInfo.Unknown));
         return open.Count > 0;
     }
+
+    private IEnumerable<IActorRef> OutboundConnections(Address peer) =>
+        from manager in ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(["transports"]))
+        from connection in ChildrenOf(manager)
+        where FileSystemName.MatchesSimpleExpression(ActorPattern(peer), connection.Path.Name, ignoreCase: false)
+        select connection;
+
+    // The actor of an inbound connection is not named after the peer. Its reader closes it too.
+    private IEnumerable<IActorRef> Readers(Address peer) =>
+        from each in IdleEndpoints.Endpoints(_system)
+        where each.Peer == peer
+        from writer in each.Endpoint.Children
+        from reader in ChildrenOf(writer)
+        select reader;
 
     private static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
 

@@ -30,6 +30,24 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await UntilHeardAsync(stays, there);
     }
 
+    /// <summary>Akka.Remote writes to an inbound connection if it has no other.</summary>
+    [Fact]
+    public async Task On_DotNetty_a_reset_closes_an_inbound_connection_that_the_peer_has_abandoned()
+    {
+        var (stays, restarted, held) = await BeginToConnectAsync(HeldTransport.DotNetty);
+        var (here, there) = (AddressOf(stays), AddressOf(restarted));
+        await FailAfterReachingAsync(restarted, stays);
+        using var associations = Events<AssociatedEvent>(restarted);
+        held.Release();
+        Assert.True(await IsInboundAsync(associations));
+        Assert.False(await IsHeardAsync(restarted, here));
+
+        Assert.True(new ConnectionReset(restarted).Reset([here]));
+
+        await UntilHeardAsync(restarted, here);
+        await UntilHeardAsync(stays, there);
+    }
+
     [Fact]
     public async Task SocketTransport_recovers_by_itself()
     {
@@ -70,6 +88,17 @@ public sealed class DeafSystemTests : IAsyncLifetime
         held.Release();
         Assert.True(await IsInboundAsync(there));
         return (stays, restarted);
+    }
+
+    /// <summary>Opens a connection that the peer accepts, but whose handshake fails for lack of the reply.</summary>
+    private static async Task FailAfterReachingAsync(ActorSystem from, ActorSystem to)
+    {
+        using var givenUp = Events<DisassociatedEvent>(to);
+        HeldTransport.DeafenNext(from);
+        Someone(from, AddressOf(to)).Tell("connect", ActorRefs.NoSender);
+        await givenUp.ReceiveAsync(Timeout);
+        Assert.True(new ConnectionReset(from).Reset([AddressOf(to)]));
+        await Poll.UntilAsync(() => !IdleEndpoints.Endpoints(from).Any(), Timeout);
     }
 
     /// <summary>Restarts one system, and holds the connection that the other opens to it.</summary>

@@ -7,12 +7,13 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>Wraps a transport, and can delay the writes on a new connection.</summary>
+/// <summary>Wraps a transport, and can delay the writes on a new connection, or drop its reads.</summary>
 internal sealed class HeldTransport(ActorSystem system, Config config) : Transport
 {
     public const string DotNetty = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
 
     private static readonly ConcurrentDictionary<ActorSystem, Held> Holding = new();
+    private static readonly ConcurrentDictionary<ActorSystem, bool> Deaf = new();
 
     private readonly Transport _inner = (Transport)Activator.CreateInstance(
         Type.GetType(config.GetString("held-class"), throwOnError: true)!, system, config)!;
@@ -30,6 +31,9 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
 
     /// <summary>Delays the writes on the next outbound connection until it is released.</summary>
     public static Held HoldNext(ActorSystem from) => Holding[from] = new Held();
+
+    /// <summary>Keeps the next outbound connection from receiving anything.</summary>
+    public static void DeafenNext(ActorSystem from) => Deaf[from] = true;
 
     /// <summary>Blocks Akka.Remote's endpoint manager until it is released.</summary>
     public static Held HoldManager(ActorSystem of)
@@ -53,6 +57,7 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
     public override async Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var handle = await _inner.Associate(remoteAddress);
+        if (Deaf.TryRemove(system, out _)) return new DeafHandle(handle);
         return Holding.TryRemove(system, out var held) ? new Handle(handle, held) : handle;
     }
 
@@ -81,6 +86,16 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
             _begun.TrySetResult();
             _released.Task.ContinueWith(_ => write(), TaskScheduler.Default);
         }
+    }
+
+    // The inner connection never gets a listener.
+    private sealed class DeafHandle(AssociationHandle inner)
+        : AssociationHandle(inner.LocalAddress, inner.RemoteAddress)
+    {
+        public override bool Write(ByteString payload) => inner.Write(payload);
+
+        [Obsolete("Akka.Remote calls it with a reason.")]
+        public override void Disassociate() => inner.Disassociate();
     }
 
     private sealed class Handle : AssociationHandle
