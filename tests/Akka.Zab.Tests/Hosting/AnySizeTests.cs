@@ -56,7 +56,7 @@ public sealed class AnySizeTests : IDisposable
         await AssertSameAsync(ensemble);
 
         // The server lacks only the end of the history.
-        await ensemble.StopAsync(3);
+        await StopThirdAsync(ensemble, isDotNettyWithTls: tls && !ours);
         await using (var client = await ZabClient.ConnectAsync(ensemble.Servers[1], []))
             await WriteDataAsync(client, "/later");
         ensemble.Start(3);
@@ -72,6 +72,17 @@ public sealed class AnySizeTests : IDisposable
             enable-ssl = on
             ssl { suppress-validation = on, certificate { path = "{{file}}", password = "{{Authority.Password}}" } }
             """;
+    }
+
+    private static async Task StopThirdAsync(LocalEnsemble ensemble, bool isDotNettyWithTls)
+    {
+        await ensemble.StopAsync(3);
+        if (!isDotNettyWithTls) return;
+        // A peer that dialled the stopping server has a failed TLS handshake, for which DotNetty terminates it.
+        await Task.WhenAll(ensemble.StopAsync(1), ensemble.StopAsync(2));
+        ensemble.Start(1);
+        ensemble.Start(2);
+        await ensemble.AllServeAsync(1, 2);
     }
 
     private static async Task WriteAsync(LocalEnsemble ensemble, int server)
