@@ -7,8 +7,10 @@ using Akka.Zab.Extensions.Tests.Outages;
 // Tests start this assembly as a program when they need a separate process.
 switch (args)
 {
-    case ["node", var servers, var port, var seed]:
-        await Node.RunAsync(servers, int.Parse(port, CultureInfo.InvariantCulture), seed);
+    case ["node", var servers, var port, var seed, var sessionTimeout]:
+        await Node.RunAsync(
+            servers, int.Parse(port, CultureInfo.InvariantCulture), seed,
+            TimeSpan.Parse(sessionTimeout, CultureInfo.InvariantCulture));
         return 0;
     case ["starve", var server, var executor]:
         StarvedHolder.Run(server, executor);

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
 /// <summary>
-/// The program <c>node SERVERS PORT SEED</c>: a node of an Akka cluster that has a singleton and three shards, all with
-/// leases of the ensemble. It ends when its cluster has removed it, or its input ends.
+/// The program <c>node SERVERS PORT SEED SESSION_TIMEOUT</c>: a node of an Akka cluster that has a singleton and three
+/// shards, all with leases of the ensemble. It ends when its cluster has removed it, or its input ends.
 /// </summary>
 internal static class Node
 {
@@ -27,7 +27,7 @@ internal static class Node
 
     private static readonly ZabLeaseOption _lease = new();
 
-    public static async Task RunAsync(string servers, int port, string seed)
+    public static async Task RunAsync(string servers, int port, string seed, TimeSpan sessionTimeout)
     {
         var builder = OneServer.Builder();
         builder.Services.AddAkka("orders", akka => akka
@@ -45,7 +45,7 @@ internal static class Node
                 """,
                 HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
-            .WithZabClient(servers, TimeSpan.FromSeconds(2))
+            .WithZabClient(servers, sessionTimeout)
             .WithClustering(new ClusterOptions
             {
                 SeedNodes = [seed],

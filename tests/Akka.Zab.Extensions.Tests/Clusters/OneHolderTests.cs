@@ -10,14 +10,17 @@ namespace Akka.Zab.Extensions.Tests.Clusters;
 /// has one holder at a time, even when processes are killed or paused.
 /// </summary>
 [Trait("Tier", "System")]
-public sealed class OneHolderTests(ShortSessionServer server, ITestOutputHelper output)
-    : IAsyncLifetime, IClassFixture<ShortSessionServer>
+public sealed class OneHolderTests(ITestOutputHelper output) : IAsyncLifetime
 {
+    private const int Killed = 0, Paused = 1, Survivor = 2;
+
     private readonly ConcurrentQueue<(int Node, string What, int Incarnation, long Time)> _held = [];
     private readonly List<Process> _nodes = [];
     private readonly ConcurrentQueue<string> _log = [];
+    private OneServer _server = null!;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public async Task InitializeAsync() =>
+        _server = await OneServer.StartAsync(OneServer.ShortSessions, "akka.zab.session-timeout.max = 10m");
 
     public async Task DisposeAsync()
     {
@@ -28,36 +31,43 @@ public sealed class OneHolderTests(ShortSessionServer server, ITestOutputHelper 
             node.Dispose();
         }
         foreach (var line in _log) output.WriteLine(line);
+        await _server.DisposeAsync();
     }
 
     [Fact]
     public async Task The_singleton_and_each_shard_have_one_holder_when_one_node_is_killed_and_the_next_is_paused()
     {
-        var root = await server.RootAsync();
+        var root = await _server.RootAsync();
         var port = FreePorts.One();
-        for (var node = 0; node < 3; node++) Start(root, node == 0 ? port : 0, $"akka.tcp://orders@127.0.0.1:{port}");
-        await OneServer.UntilAsync(() => _held.Count(static held => held.What == Node.Up) == 3);
-        await TakenAsync(0, 1, 2);
+        var seed = $"akka.tcp://orders@127.0.0.1:{port}";
+        // The singleton runs on the oldest node, so the order of joining assigns the roles.
+        Start(root, port, seed, TimeSpan.FromSeconds(2));
+        Start(root, 0, seed, TimeSpan.FromSeconds(2));
+        await UpAsync(2);
+        // If a stall of the server ended this session, the paused node could get the resolver's lease and stay up.
+        Start(root, 0, seed, TimeSpan.FromMinutes(10));
+        await UpAsync(3);
+        await TakenAsync(Killed, Paused, Survivor);
 
-        var killed = HolderOfTheSingleton();
-        _nodes[killed].Kill();
-        var left = new[] { 0, 1, 2 }.Except([killed]).ToArray();
-        await TakenAsync(left);
+        Assert.Equal(Killed, HolderOfTheSingleton());
+        _nodes[Killed].Kill();
+        await TakenAsync(Paused, Survivor);
 
         // The cluster splits in half, and the lease decides which half survives.
-        var stopped = HolderOfTheSingleton();
-        Command.Signal(_nodes[stopped].Id, "STOP");
-        await TakenAsync([.. left.Except([stopped])]);
-        Command.Signal(_nodes[stopped].Id, "CONT");
+        Assert.Equal(Paused, HolderOfTheSingleton());
+        Command.Signal(_nodes[Paused].Id, "STOP");
+        await TakenAsync(Survivor);
+        Command.Signal(_nodes[Paused].Id, "CONT");
         using var timeout = new CancellationTokenSource(OneServer.Patience);
-        await _nodes[stopped].WaitForExitAsync(timeout.Token);
+        await _nodes[Paused].WaitForExitAsync(timeout.Token);
 
         foreach (var what in Node.All) AssertNeverTwo(what);
     }
 
-    private void Start(string servers, int port, string seed)
+    private void Start(string servers, int port, string seed, TimeSpan sessionTimeout)
     {
-        var process = Command.For(typeof(Node).Assembly, "node", servers, $"{port}", seed).InOwnSession().Start();
+        var process = Command.For(typeof(Node).Assembly, "node", servers, $"{port}", seed, $"{sessionTimeout}")
+            .InOwnSession().Start();
         var node = _nodes.Count;
         _nodes.Add(process);
         _ = ListenAsync(node, process);
@@ -78,6 +88,9 @@ public sealed class OneHolderTests(ShortSessionServer server, ITestOutputHelper 
             }
         }
     }
+
+    private Task UpAsync(int nodes) =>
+        OneServer.UntilAsync(() => _held.Count(static held => held.What == Node.Up) == nodes);
 
     /// <summary>Waits until these nodes hold the singleton and all shards.</summary>
     private Task TakenAsync(params int[] nodes)
