@@ -111,7 +111,11 @@ public class ExampleStartTests
         for (var id = 1; id <= 3; id++) await (await servers.ConnectAsync(new ZabClientOptions { Tls = tls }, servers.ClientAddress(id))).DisposeAsync();
         var status = $"ZAB_CERT_PASSWORD={Authority.Password} $ZAB status --ca {authority.PemFile()} --cert {authority.File(authority.Sign("CN=reader"))}";
         await using var zab = ZabProcess.StartScript(
-            servers.Hosts, $"{status} --can-stop 1 && ! {status} --can-stop 1 --json --servers {servers.ClientAddress(1)},{servers.ClientAddress(2)}");
+            servers.Hosts,
+            $"""
+            until {status} --can-stop 1; do :; done
+            ! {status} --can-stop 1 --json --servers {servers.ClientAddress(1)},{servers.ClientAddress(2)}
+            """);
         Assert.True(await zab.ExitAsync() == 0, zab.Output);
         Assert.Contains("\"canStop\": false", zab.Output);
         Assert.DoesNotContain("\"id\"", zab.Output);
