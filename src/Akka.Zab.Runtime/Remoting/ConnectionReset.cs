@@ -31,15 +31,17 @@ internal sealed class ConnectionReset
         "A member that stops hearing another one cannot reset their connection; SocketTransport does not need these names.",
         MatchesActorNames);
 
-    /// <summary>
-    /// Closes the connections with these actor systems. On DotNetty, an inbound one is closed only if this system
-    /// writes to it.
-    /// </summary>
+    /// <summary>Closes the connections with these actor systems. On DotNetty, these are the outbound ones.</summary>
+    /// <param name="peers">Their addresses.</param>
+    /// <param name="isOneWay">
+    /// True if they send, but do not answer. On DotNetty, an inbound connection that this system writes to is then
+    /// closed too. For a peer that is only paused, that would lose its application's messages for nothing.
+    /// </param>
     /// <returns>True if there was any.</returns>
-    public bool Reset(IEnumerable<Address> peers)
+    public bool Reset(IEnumerable<Address> peers, bool isOneWay = false)
     {
         if (_transport is not null) return _transport.Reset(peers);
-        var open = peers.SelectMany(peer => OutboundConnections(peer).Concat(Readers(peer))).ToList();
+        var open = peers.SelectMany(peer => OutboundConnections(peer).Concat(isOneWay ? Readers(peer) : [])).ToList();
         foreach (var actor in open) actor.Tell(new Disassociated(DisassociateInfo.Unknown));
         return open.Count > 0;
     }
@@ -50,7 +52,7 @@ internal sealed class ConnectionReset
         where FileSystemName.MatchesSimpleExpression(ActorPattern(peer), connection.Path.Name, ignoreCase: false)
         select connection;
 
-    // The actor of an inbound connection is not named after the peer. Its reader closes it too.
+    // The actor of an inbound connection is not named after the peer, but its reader can close it.
     private IEnumerable<IActorRef> Readers(Address peer) =>
         from each in IdleEndpoints.Endpoints(_system)
         where each.Peer == peer

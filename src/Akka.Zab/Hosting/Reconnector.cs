@@ -27,20 +27,23 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
 
     private readonly IActorRef _peer;
     private readonly Func<IReadOnlyDictionary<Address, ICanTell>> _others;
-    private readonly Func<Address, bool> _reconnect;
+    private readonly Func<Address, bool, bool> _reconnect;
     private readonly OneWayLinkDetector _voters;
     private readonly ResetBackoff _backoff;
     private readonly TimeProvider _time;
+    private readonly HashSet<Address> _oneWay = [];
     private Dictionary<Address, ICanTell> _silent = [];
     private int _probesSent;
     private bool _serves;
 
     /// <param name="peer">This server's peer.</param>
     /// <param name="others">Returns an actor at each of the other servers.</param>
-    /// <param name="reconnect">Closes the connections to an address; returns true if there was any.</param>
+    /// <param name="reconnect">
+    /// Closes the connections to an address, given whether its link is one-way; returns true if there was any.
+    /// </param>
     /// <param name="time">Measures round trips and the backoff.</param>
     public Reconnector(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool> reconnect,
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool, bool> reconnect,
         TimeProvider time)
     {
         (_peer, _others, _reconnect, _time) = (peer, others, reconnect, time);
@@ -51,7 +54,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool> reconnect,
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool, bool> reconnect,
         TimeProvider time) =>
         Actor.Props.Create(() => new Reconnector(peer, others, reconnect, time));
 
@@ -63,6 +66,8 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
         {
             case ServingChanged changed:
                 _serves = changed.Serving;
+                _silent.Clear();
+                _oneWay.Clear();
                 Timers.CancelAll();
                 AskPeerLater();
                 break;
@@ -82,6 +87,9 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
                 if (!_voters.IsOverdueAtVote(voter) || !TryReset(voter)) Probe(voter, target);
                 break;
             case VoteHeard:
+                break;
+            case ProbeHeard { From: var server }:
+                if (_silent.ContainsKey(server)) _oneWay.Add(server);
                 break;
             // Any process can send this, with any id.
             case ActorIdentity { MessageId: string id }:
@@ -112,6 +120,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
             return;
         }
         _silent.Remove(server);
+        _oneWay.Remove(server);
         _voters.Answered(server);
         _backoff.Answered(server, _time.GetElapsedTime(sentAt));
     }
@@ -119,7 +128,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
     // A server that is down has no connection, so it causes no backoff that would delay its return.
     private bool TryReset(Address server)
     {
-        if (!_backoff.Allows(server) || !_reconnect(server)) return false;
+        if (!_backoff.Allows(server) || !_reconnect(server, _oneWay.Remove(server))) return false;
         _backoff.Closed(server);
         return true;
     }
@@ -140,6 +149,9 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
 
     /// <summary>From the peer: the server at this address is looking for a leader.</summary>
     internal sealed record VoteHeard(Address From);
+
+    /// <summary>From the health probe's actor: the server at this address runs, and its messages arrive.</summary>
+    internal sealed record ProbeHeard(Address From);
 
     /// <summary>To itself: the server has not served for a while.</summary>
     private sealed record AskPeer;

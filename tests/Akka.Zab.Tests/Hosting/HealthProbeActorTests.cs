@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.TestKit;
@@ -10,6 +11,7 @@ namespace Akka.Zab.Tests.Hosting;
 public sealed class HealthProbeActorTests : ActorTest
 {
     private readonly IActorRef _healthProbe;
+    private readonly ConcurrentQueue<Address> _senders = [];
     private TimeSpan? _stalledFor;
 
     public HealthProbeActorTests()
@@ -21,7 +23,17 @@ public sealed class HealthProbeActorTests : ActorTest
             sender.Tell(status with { JournalStalledFor = _stalledFor });
             return AutoPilot.KeepRunning;
         }));
-        _healthProbe = Sys.ActorOf(HealthProbeActor.Props(peer, status => $"leader {status.Leader}"));
+        _healthProbe = Sys.ActorOf(
+            HealthProbeActor.Props(peer, status => $"leader {status.Leader}", _senders.Enqueue));
+    }
+
+    [Fact]
+    public void The_sender_of_a_probe_is_reported()
+    {
+        _healthProbe.Tell(new HealthProbe(0));
+        ExpectMsg<HealthReport>();
+
+        Assert.Equal(TestActor.Path.Address, Assert.Single(_senders));
     }
 
     [Fact]

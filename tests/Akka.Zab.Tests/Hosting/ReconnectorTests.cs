@@ -20,6 +20,7 @@ public sealed class ReconnectorTests : ActorTest
     private readonly IActorRef _reconnector;
     private readonly FakeTimeProvider _time = new();
     private readonly List<DateTimeOffset> _resets = [];
+    private readonly List<bool> _wereOneWay = [];
     private bool _isConnected = true;
 
     public ReconnectorTests() : base(Settings)
@@ -41,6 +42,36 @@ public sealed class ReconnectorTests : ActorTest
             Wait(Reconnector.ProbeTimeout);
             _ended.ExpectMsg(Deaf);
         }
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    public void A_link_is_one_way_if_the_server_sends_but_does_not_answer(bool sends, bool answers, bool expected)
+    {
+        Say(ServerRole.Looking);
+        Answer(_well);
+        if (sends) _reconnector.Tell(new Reconnector.ProbeHeard(Deaf));
+        if (answers) Answer(_deaf);
+        Wait(Reconnector.ProbeTimeout);
+        Wait(Reconnector.ProbeTimeout);
+        Look(rounds: 2);
+
+        Assert.Equal([expected, false], _wereOneWay.Take(2));
+    }
+
+    [Fact]
+    public void A_server_that_was_heard_before_the_leader_was_lost_may_be_paused()
+    {
+        Look(rounds: 1);
+        _reconnector.Tell(new Reconnector.ProbeHeard(Deaf));
+        _reconnector.Tell(new ServingChanged(ServerRole.Following, 3, 1, Serving: true));
+        _reconnector.Tell(new Reconnector.ProbeHeard(Deaf));
+        _reconnector.Tell(new ServingChanged(ServerRole.Looking, 0, 1, Serving: false));
+        Look(rounds: 1);
+
+        Assert.Equal([false, false], _wereOneWay);
     }
 
     [Fact]
@@ -143,8 +174,9 @@ public sealed class ReconnectorTests : ActorTest
         Assert.Equal(resets, _resets.Count);
     }
 
-    private bool Reset(Address server)
+    private bool Reset(Address server, bool isOneWay)
     {
+        _wereOneWay.Add(isOneWay);
         _resets.Add(_time.GetUtcNow());
         _ended.Ref.Tell(server);
         return _isConnected;

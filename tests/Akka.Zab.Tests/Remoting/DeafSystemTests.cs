@@ -30,22 +30,35 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await UntilHeardAsync(stays, there);
     }
 
-    /// <summary>Akka.Remote writes to an inbound connection if it has no other.</summary>
+    /// <summary>
+    /// The peer reads only from the connection that it accepted. If that one fails in its handshake, this system writes
+    /// to the other, which nobody reads.
+    /// </summary>
     [Fact]
-    public async Task On_DotNetty_a_reset_closes_an_inbound_connection_that_the_peer_has_abandoned()
+    public async Task On_DotNetty_only_the_reset_of_a_one_way_link_closes_an_inbound_connection()
     {
-        var (stays, restarted, held) = await BeginToConnectAsync(HeldTransport.DotNetty);
-        var (here, there) = (AddressOf(stays), AddressOf(restarted));
-        await FailAfterReachingAsync(restarted, stays);
-        using var associations = Events<AssociatedEvent>(restarted);
+        var own = Start(FreePorts.One(), HeldTransport.DotNetty);
+        var peer = Start(FreePorts.One(), HeldTransport.DotNetty);
+        var (here, there, reset) = (AddressOf(own), AddressOf(peer), new ConnectionReset(own));
+        using var atPeer = Events<AssociatedEvent>(peer);
+        using var atOwn = Events<AssociatedEvent>(own);
+        var held = HeldTransport.HoldNext(peer);
+        Someone(peer, here).Tell("connect", ActorRefs.NoSender);
+        await held.Begun.WaitAsync(Timeout);
+        HeldTransport.DeafenNext(own);
+        Someone(own, there).Tell("connect", ActorRefs.NoSender);
+        await Poll.UntilAsync(() => IdleEndpoints.Endpoints(own).Any(), Timeout);
         held.Release();
-        Assert.True(await IsInboundAsync(associations));
-        Assert.False(await IsHeardAsync(restarted, here));
+        Assert.NotEqual(await IsInboundAsync(atPeer), await IsInboundAsync(atPeer));
+        Assert.True(reset.Reset([there]));
+        Assert.True(await IsInboundAsync(atOwn));
+        Assert.False(await IsHeardAsync(own, there));
 
-        Assert.True(new ConnectionReset(restarted).Reset([here]));
+        Assert.False(reset.Reset([there]));
+        Assert.True(reset.Reset([there], isOneWay: true));
 
-        await UntilHeardAsync(restarted, here);
-        await UntilHeardAsync(stays, there);
+        await UntilHeardAsync(own, there);
+        await UntilHeardAsync(peer, here);
     }
 
     [Fact]
@@ -88,17 +101,6 @@ public sealed class DeafSystemTests : IAsyncLifetime
         held.Release();
         Assert.True(await IsInboundAsync(there));
         return (stays, restarted);
-    }
-
-    /// <summary>Opens a connection that the peer accepts, but whose handshake fails for lack of the reply.</summary>
-    private static async Task FailAfterReachingAsync(ActorSystem from, ActorSystem to)
-    {
-        using var givenUp = Events<DisassociatedEvent>(to);
-        HeldTransport.DeafenNext(from);
-        Someone(from, AddressOf(to)).Tell("connect", ActorRefs.NoSender);
-        await givenUp.ReceiveAsync(Timeout);
-        Assert.True(new ConnectionReset(from).Reset([AddressOf(to)]));
-        await Poll.UntilAsync(() => !IdleEndpoints.Endpoints(from).Any(), Timeout);
     }
 
     /// <summary>Restarts one system, and holds the connection that the other opens to it.</summary>

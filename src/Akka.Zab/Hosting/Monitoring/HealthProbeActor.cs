@@ -18,7 +18,7 @@ internal sealed class HealthProbeActor : ReceiveActor
     private bool _serving;
     private bool _withdrawn;
 
-    public HealthProbeActor(IActorRef peer, Func<PeerStatus, string> describe)
+    public HealthProbeActor(IActorRef peer, Func<PeerStatus, string> describe, Action<Address> onProbe)
     {
         // The braces keep a false result from meaning that the message was unhandled.
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
@@ -27,6 +27,7 @@ internal sealed class HealthProbeActor : ReceiveActor
         Receive<Hearing>(hearing => _hears = hearing.Hears);
         Receive<HealthProbe>(asked =>
         {
+            onProbe(Sender.Path.Address);
             // A server whose journal is stalled cannot take the place of one that restarts.
             var report = Describe(asked.Node);
             _ = JournalStall.AskStatusAsync(peer).PipeTo(Sender, Self, status => report with
@@ -39,8 +40,9 @@ internal sealed class HealthProbeActor : ReceiveActor
 
     /// <param name="peer">This server's peer.</param>
     /// <param name="describe">Returns this server's state, which each report includes. Any thread may call it.</param>
-    public static Props Props(IActorRef peer, Func<PeerStatus, string> describe) =>
-        Actor.Props.Create(() => new HealthProbeActor(peer, describe));
+    /// <param name="onProbe">Gets the sender's address of each probe.</param>
+    public static Props Props(IActorRef peer, Func<PeerStatus, string> describe, Action<Address> onProbe) =>
+        Actor.Props.Create(() => new HealthProbeActor(peer, describe, onProbe));
 
     /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>
