@@ -49,7 +49,8 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
                 bytes = file.Length;
             }
 
-            if (verifies)
+            // If the folder has moved meanwhile, the path names an incomplete copy.
+            if (verifies || new FileInfo(partial).Length < bytes)
                 Verify(partial, onProgress);
             onProgress();
             DurableFiles.Move(partial, Path);
