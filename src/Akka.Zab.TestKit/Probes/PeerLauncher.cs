@@ -32,6 +32,9 @@ internal sealed class PeerLauncher(ActorSystem system)
     /// <summary>The weights of the votes that do not weigh 1, by server.</summary>
     public Dictionary<int, int> Weights { get; } = [];
 
+    /// <summary>The configurations that the peer has reported to its directory as new proposals.</summary>
+    public List<Ensemble> Proposed { get; } = [];
+
     /// <summary>Starts the peer. It asks <paramref name="journal"/> for its history at once.</summary>
     public IActorRef Start(
         int self, IEnumerable<int> voters, IEnumerable<int> observers, Func<int, IActorRef> servers,
@@ -44,7 +47,7 @@ internal sealed class PeerLauncher(ActorSystem system)
                 .. observers.Select(id => MemberOf(id, MemberRole.Observer)),
             ]),
             Reconfigurable = Reconfigurable,
-            Directory = new Directory(servers),
+            Directory = new Directory(servers, Proposed),
             History = journal,
             Replica = replica,
             Sessions = sessions,
@@ -62,8 +65,10 @@ internal sealed class PeerLauncher(ActorSystem system)
         Weight = Weights.GetValueOrDefault(id, 1),
     };
 
-    private sealed class Directory(Func<int, IActorRef> servers) : IPeerDirectory
+    private sealed class Directory(Func<int, IActorRef> servers, List<Ensemble> proposed) : IPeerDirectory
     {
         public ICanTell Peer(int server) => servers(server);
+
+        public void OnProposed(Ensemble before, Ensemble after) => proposed.Add(after);
     }
 }

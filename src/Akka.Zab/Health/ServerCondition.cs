@@ -55,7 +55,8 @@ internal sealed record ServerCondition
         RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
         Moved => "The settings name other addresses, so the data may be a copy of an ensemble that still runs at "
             + "those. A copy needs no action. If servers have moved, run zab members add with the new address of each. "
-            + "If a member has not moved, list it in akka.zab.members of one that has, and restart that one.",
+            + "If a member has not moved, list it in akka.zab.members of all that have, and restart them in turn. "
+            + "Never add an original's address to a copy with the same secret, because that joins them.",
         _ => "The console and the server's log have the details.",
     };
 

@@ -30,6 +30,13 @@ internal interface IPeerDirectory
     {
     }
 
+    /// <summary>
+    /// Allows the addresses that a new proposal brings in. Replays and hints do not count: they may predate a move.
+    /// </summary>
+    void OnProposed(Ensemble before, Ensemble after)
+    {
+    }
+
     /// <summary>Logs, once, the addresses of a configuration that this server does not contact.</summary>
     void WarnOfFormerAddresses(Ensemble ensemble)
     {

@@ -72,6 +72,31 @@ public sealed class PeerDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void A_proposal_allows_the_address_to_which_a_server_returns()
+    {
+        int[] returned = [21, 12, 23];
+        var directory = Start(Copy, Original);
+        directory.Update(Configuration(Copy));
+        directory.Update(Configuration(returned));
+        Assert.Equal([22, 23], Contacts(directory));
+
+        directory.OnProposed(Configuration(Copy), Configuration(returned));
+
+        Assert.Equal([12, 22, 23], Contacts(directory));
+        Assert.Equal([12, 22, 23], Contacts(Start(Copy, Original, Copy, returned)));
+    }
+
+    [Fact]
+    public void A_proposal_allows_no_address_that_it_only_repeats()
+    {
+        var directory = Start(Copy, Original);
+
+        directory.OnProposed(Configuration(Original), Configuration([11, 22, 13]));
+
+        Assert.Equal([22, 23], Contacts(directory));
+    }
+
+    [Fact]
     public void Settings_that_name_an_original_count_as_a_move()
     {
         Start(Copy, Original);

@@ -42,6 +42,8 @@ public abstract class PeerTest : ActorTest
     /// <summary>What votes weigh that do not weigh 1, by server.</summary>
     protected Dictionary<int, int> Weights => launcher.Weights;
 
+    internal List<Ensemble> ProposedEnsembles => launcher.Proposed;
+
     protected IActorRef Peer { get; private set; } = ActorRefs.Nobody;
 
     protected TestProbe Journal { get; }

@@ -121,7 +121,9 @@ internal sealed class MembershipChanges(
     private ZabError ProposeConfiguration(Proposer proposer, in OriginWrite write, IReadOnlyList<Member> members, long version, long time)
     {
         proposer.Reconfigure(write, time, Encoding.UTF8.GetBytes(EnsembleText.Of(members, version)));
+        var before = membership.Latest;
         broadcast.Propose(proposer);
+        Context.Directory.OnProposed(before, membership.Latest);
         Log.Info("Server {0}: proposes configuration {1}", Self, Zxid.Text(proposer.Last));
         if (!membership.Latest.Quorum.CanLead(Self))
             transfer.StartToAnyFollower();
