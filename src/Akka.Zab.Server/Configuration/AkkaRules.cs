@@ -35,6 +35,13 @@ internal static class AkkaRules
     {
         ["akka.loglevel"] = _level,
         ["akka.stdout-loglevel"] = _level,
+        // Akka.NET reads "false" as an unknown level.
+        ["akka.remote.log-remote-lifecycle-events"] = new AkkaRule(
+            "on, off, DEBUG, INFO, WARNING or ERROR",
+            text => Flag(text) is "false" ? "off" : Flag(text) ?? _level.Read(text)),
+        ["akka.zab.journal.tagtable-asqueryable-insert-mode"] = new AkkaRule(
+            "off, parameterized or inline",
+            text => text.ToLowerInvariant() is "parameterized" or "inline" ? text : Flag(text)),
         ["akka.actor.provider"] = AkkaRule.Where(
             "local, remote, cluster, or the name of a type", text => text is "local" or "remote" or "cluster" || text.Contains('.')),
         [$"{Tcp}.port"] = _port,

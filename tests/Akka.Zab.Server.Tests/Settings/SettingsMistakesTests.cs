@@ -75,6 +75,7 @@ public sealed class SettingsMistakesTests : IDisposable
     [InlineData("akka.remote.dot-netty.tcp.hostname = \"a:4051\"", "without a port")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = four", "must be a size")]
     [InlineData("akka.remote.retry-gate-closed-for = soon", "must be a time")]
+    [InlineData("akka.remote.log-remote-lifecycle-events = WARN", "on, off, DEBUG, INFO, WARNING or ERROR")]
     [InlineData("akka.loglevel = WARN", "WARNING")]
     [InlineData("akka.actor.provider = clustr", "cluster")]
     [InlineData("akka.cluster.seed-nodes = [\"zab1:4051\"]", "akka.tcp://zab@server1:4051")]
@@ -110,6 +111,12 @@ public sealed class SettingsMistakesTests : IDisposable
     [Theory]
     [InlineData("akka.extensions = \"Akka.Zab.ZabExtensionProvider, Akka.Zab\"")]
     [InlineData("akka.log-dead-letters = 10")]
+    [InlineData("akka.remote.log-remote-lifecycle-events = DEBUG")]
+    [InlineData("akka.remote.log-frame-size-exceeding = 1000b")]
+    [InlineData("akka.remote.log-buffer-size-exceeding = off")]
+    [InlineData("akka.cluster.allow-weakly-up-members = on")]
+    [InlineData("akka.cluster.split-brain-resolver.down-all-when-unstable = 15s")]
+    [InlineData("akka.zab.journal.tagtable-asqueryable-insert-mode = inline")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl = no")]
     [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 1.5 MiB")]
     [InlineData("akka.remote.dot-netty.tcp { enable-ssl = on, ssl { authorities = \"/a\", revoked = \"/b\", certificate.path = \"/c\" } }")]
@@ -120,6 +127,21 @@ public sealed class SettingsMistakesTests : IDisposable
     [InlineData("mine { dir = \"/var/lib\" }, akka.zab.data-dir = ${mine.dir}/zab")]
     public void A_valid_setting_gets_no_warning(string line) =>
         Assert.Empty(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Given.Notes);
+
+    [Theory]
+    [InlineData("info", Event.LogLevel.InfoLevel)]
+    [InlineData("yes", Event.LogLevel.DebugLevel)]
+    [InlineData("false", null)]
+    public void Akka_NET_accepts_the_level_of_remote_lifecycle_events(string given, Event.LogLevel? expected)
+    {
+        var plan = FolderOfFiles.Read(
+            _files.Write("zab.conf", $"akka.zab.server-id = 1\nakka.remote.log-remote-lifecycle-events = {given}"));
+
+        var level = new Remote.RemoteSettings(plan.Config.WithFallback(KnownSettings.ToConfig()))
+            .RemoteLifecycleEventsLogLevel;
+
+        Assert.Equal(expected ?? Event.Logging.LogLevelFor("off"), Event.Logging.LogLevelFor(level));
+    }
 
     [Theory]
     [InlineData("acl.super-digest = super:geheim=")]
