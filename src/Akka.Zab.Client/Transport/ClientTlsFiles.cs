@@ -8,7 +8,7 @@ namespace Akka.Zab.Client.Transport;
 /// <summary>The last usable content of a client's TLS files.</summary>
 /// <param name="Authorities">The CAs to trust; null for the machine's.</param>
 /// <param name="Certificate">The client certificate, if any.</param>
-/// <param name="Problem">Why an earlier version of a file is still in use; null if none is.</param>
+/// <param name="Problem">Why a file, or a part of it, is not in use; null if all are.</param>
 internal sealed record ClientTlsContent(
     X509Certificate2Collection? Authorities, SslStreamCertificateContext? Certificate, string? Problem = null);
 
@@ -18,19 +18,27 @@ internal sealed record ClientTlsContent(
 /// </summary>
 /// <param name="authorities">Reads the CAs; null for the machine's.</param>
 /// <param name="certificate">Reads the client certificate; null for none.</param>
+/// <param name="warning">Returns the warning about the CAs that were read last, or null.</param>
 internal sealed class ClientTlsFiles(
-    Func<X509Certificate2Collection>? authorities, Func<SslStreamCertificateContext>? certificate)
+    Func<X509Certificate2Collection>? authorities, Func<SslStreamCertificateContext>? certificate,
+    Func<string?>? warning = null)
 {
     private readonly Lock _lock = new();
 
     /// <summary>The result of the last read.</summary>
-    public ClientTlsContent Last { get; private set; } = new(authorities?.Invoke(), certificate?.Invoke());
+    public ClientTlsContent Last { get; private set; } =
+        new(authorities?.Invoke(), certificate?.Invoke(), warning?.Invoke());
 
     /// <summary>Reads the files that are named. In messages, the prefix precedes the names of the settings.</summary>
     /// <exception cref="ConfigurationException">A file cannot be used.</exception>
-    public static ClientTlsFiles Open(string prefix, string? authorities, string? certificate, string? password) => new(
-        Reader($"{prefix}authorities", authorities, CertificateFiles.Authorities),
-        Reader($"{prefix}certificate", certificate, content => CertificateFiles.Client(content, password)));
+    public static ClientTlsFiles Open(string prefix, string? authorities, string? certificate, string? password)
+    {
+        string? warning = null;
+        return new ClientTlsFiles(
+            Reader($"{prefix}authorities", authorities, CertificateFiles.Authorities, text => warning = text),
+            Reader($"{prefix}certificate", certificate, content => CertificateFiles.Client(content, password)),
+            () => warning);
+    }
 
     /// <summary>Reads the files again.</summary>
     public ClientTlsContent Read()
@@ -39,7 +47,7 @@ internal sealed class ClientTlsFiles(
         lock (_lock)
         {
             var (trusted, own) = (OrLast(authorities, Last.Authorities), OrLast(ReadCertificate, Last.Certificate));
-            return Last = new ClientTlsContent(trusted, own, problem);
+            return Last = new ClientTlsContent(trusted, own, problem ?? warning?.Invoke());
         }
 
         T OrLast<T>(Func<T>? read, T last)
@@ -50,7 +58,7 @@ internal sealed class ClientTlsFiles(
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
-                problem = e.Message.TrimEnd('.');
+                problem = $"{e.Message.TrimEnd('.')}. The earlier version stays in use.";
                 return last;
             }
         }
@@ -64,12 +72,12 @@ internal sealed class ClientTlsFiles(
         return refusal is null ? next : throw new ConfigurationException(refusal);
     }
 
-    private static Func<T>? Reader<T>(string key, string? path, Func<byte[], T> parse)
+    private static Func<T>? Reader<T>(string key, string? path, Func<byte[], T> parse, Action<string?>? warn = null)
     {
         if (string.IsNullOrEmpty(path)) return null;
         // An error about the file would print a pasted key as its name.
         return path.Contains("-----BEGIN", StringComparison.Ordinal)
             ? throw new ConfigurationException($"{key} must be the name of a file, not its content.")
-            : CertificateFiles.Read(key, path, parse);
+            : CertificateFiles.Read(key, path, parse, warn);
     }
 }

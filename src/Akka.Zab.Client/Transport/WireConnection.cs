@@ -204,7 +204,7 @@ internal sealed class WireConnection(
     {
         if (_isDetached) return;
         Detach();
-        if (_codec is null && _socket.TlsFileProblem is { } problem) why = $"{why} (TLS renewal failed: {problem})";
+        if (_codec is null && _socket.TlsFileProblem is { } problem) why = $"{why} (TLS files: {problem})";
         if (_codec is null) machine.OnRefused(reason, why);
         else machine.OnDisconnected(reason, why);
     }

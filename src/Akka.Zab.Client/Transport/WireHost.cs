@@ -92,7 +92,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     public void ReportTlsFiles(string? problem)
     {
         if (Interlocked.Exchange(ref _tlsFileProblem, problem) != problem && problem is not null)
-            _log?.Invoke(true, $"{problem}. The earlier version stays in use.");
+            _log?.Invoke(true, problem);
     }
 
     void ISessionEnvironment.Ask(Connect connect)

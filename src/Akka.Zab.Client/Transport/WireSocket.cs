@@ -19,7 +19,7 @@ internal sealed class WireSocket : IDisposable
     private int _connecting;
     private bool _isDisposed;
 
-    /// <summary>Why the handshake used an earlier version of a TLS file; null if it did not.</summary>
+    /// <summary>Why the handshake did not use a TLS file, or a part of it; null if it did.</summary>
     public string? TlsFileProblem { get; private set; }
 
     /// <summary>Connects to the first address of a server that accepts, and does the TLS handshake if there are options.</summary>

@@ -19,13 +19,15 @@ internal static class CertificateFiles
     /// <param name="key">The setting that names the file, for messages.</param>
     /// <param name="path">The file.</param>
     /// <param name="parse">Parses the content.</param>
+    /// <param name="warn">Called for each new content, with a warning about it, or with null.</param>
     /// <returns>A function that throws a <see cref="ConfigurationException"/> if the file cannot be used.</returns>
-    public static Func<T> Read<T>(string key, string path, Func<byte[], T> parse)
+    public static Func<T> Read<T>(string key, string path, Func<byte[], T> parse, Action<string?>? warn = null)
     {
         var known = (Content: (byte[]?)null, Value: default(T)!);
         var (fullPath, isPipe) = ((string?)null, false);
         return () =>
         {
+            string? skipped = null;
             try
             {
                 if (isPipe && known.Content is not null) return known.Value;
@@ -33,13 +35,17 @@ internal static class CertificateFiles
                 if (JavaKeyStore.FormatOf(content) is { } format) throw new FormatException(JavaKeyStore.Remedy(path, format));
                 if (known.Content is not null && content.AsSpan().SequenceEqual(known.Content)) return known.Value;
                 if (known.Content is not null && IsTruncatedPem(content)) throw new FormatException("it is incomplete");
+                skipped = SkippedBlocks(content);
                 known = (content, parse(content));
+                // A refusal would stop a working server, and a repair would widen its trust.
+                warn?.Invoke(skipped is null ? null : $"{key}: {path}: {skipped}");
                 return known.Value;
             }
             catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException
                 or ArgumentException or FormatException)
             {
-                throw new ConfigurationException($"{key}: {path} cannot be read: {e.Message}", e);
+                var cause = skipped is null ? e.Message : $"{e.Message.TrimEnd('.')}; {skipped}";
+                throw new ConfigurationException($"{key}: {path} cannot be read: {cause}", e);
             }
         };
     }
@@ -134,6 +140,18 @@ internal static class CertificateFiles
         var text = IsBinary(content) ? "" : Text(content);
         var last = text.LastIndexOf("-----BEGIN", StringComparison.Ordinal);
         return last >= 0 && text.AsSpan(last).Count("-----") < 4;
+    }
+
+    /// <summary>Describes the PEM blocks that the parser silently skips; null if there are none.</summary>
+    private static string? SkippedBlocks(byte[] content)
+    {
+        var text = (IsBinary(content) ? "" : Text(content)).AsSpan();
+        var (all, read) = (text.Count("-----BEGIN "), 0);
+        for (; PemEncoding.TryFind(text, out var fields); text = text[fields.Location.End..]) read++;
+        return read == all
+            ? null
+            : $"{all - read} of its {all} PEM blocks are unreadable, and so ignored. Joined files need a line break "
+                + "between them, and no byte order mark.";
     }
 
     public static bool IsAuthority(X509Certificate2 certificate) =>

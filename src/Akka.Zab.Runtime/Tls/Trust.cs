@@ -15,16 +15,17 @@ internal sealed class Trust
     /// <param name="section">The name of the section that has the two settings, for messages.</param>
     /// <param name="authorities">A file with the CAs to trust; empty for the machine's CAs.</param>
     /// <param name="revoked">A file with certificate revocation lists; empty for none.</param>
-    /// <param name="log">Receives a warning when a changed file cannot be used. Its previous content stays in use.</param>
+    /// <param name="log">Receives warnings. If a changed file is unusable, its previous content stays.</param>
     /// <param name="password">The password of the CA file, if it is PKCS #12.</param>
     /// <exception cref="ConfigurationException">A file cannot be used; the message is one sentence.</exception>
     public Trust(string section, string authorities, string revoked, LimitedLog log, string password = "")
     {
         if (authorities.Length > 0)
+        {
             _authorities = KeepLastValid(
-                CertificateFiles.Read($"{section}.authorities", authorities, content => CertificateFiles.Authorities(content, password)), log);
-        if (revoked.Length > 0)
-            _revoked = KeepLastValid(CertificateFiles.Read($"{section}.revoked", revoked, RevokedCertificates.Parse), log);
+                $"{section}.authorities", authorities, content => CertificateFiles.Authorities(content, password), log);
+        }
+        if (revoked.Length > 0) _revoked = KeepLastValid($"{section}.revoked", revoked, RevokedCertificates.Parse, log);
     }
 
     /// <summary>True if configured CAs replace the machine's.</summary>
@@ -79,8 +80,12 @@ internal sealed class Trust
         && (revoked.Contains(certificate)
             || (chain is not null && chain.ChainElements.Any(element => revoked.Contains(element.Certificate))));
 
-    private static Func<T> KeepLastValid<T>(Func<T> read, LimitedLog log)
+    private static Func<T> KeepLastValid<T>(string key, string path, Func<byte[], T> parse, LimitedLog log)
     {
+        var read = CertificateFiles.Read(key, path, parse, warning =>
+        {
+            if (warning is not null) log.Warn(warning, warning);
+        });
         var last = read();
         return () =>
         {

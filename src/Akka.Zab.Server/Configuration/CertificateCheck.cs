@@ -106,8 +106,8 @@ internal sealed class CertificateCheck
     void CheckAuthorities(string section)
     {
         var key = $"{section}.authorities";
-        var all = Try(CertificateFiles.Read(
-            key, Text(key) ?? "", content => CertificateFiles.Authorities(content, Text($"{key}-password"))));
+        Read($"{section}.revoked", RevokedCertificates.Parse);
+        var all = Read(key, content => CertificateFiles.Authorities(content, Text($"{key}-password")));
         if (all is null) return;
         if (CertificateRules.DateWarning([.. all], _now) is { } warning)
             _warnings.Add(Finding(key, $"{warning}. Replace this CA, or remove it if it is unused."));
@@ -138,7 +138,7 @@ internal sealed class CertificateCheck
         var (path, password) = (Text($"{section}.certificate.path") ?? "", Text($"{section}.certificate.password"));
         var own = Directory.Exists(path)
             ? Newest([.. CertificateFiles.InFolder(path, password, default), .. WithKeyFiles(path, password)])
-            : CertificateFiles.Read(section, path, content => CertificateFiles.Own(content, password, default))();
+            : Read($"{section}.certificate.path", content => CertificateFiles.Own(content, password, default));
         return own is null
             ? null
             : CertificateRules.ChainOf(SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true));
@@ -158,6 +158,12 @@ internal sealed class CertificateCheck
         .MaxBy(one => (CertificateRules.OutOfDate([one], _now) is null, one.NotBefore)) is { } newest
         ? new OwnCertificate(newest, all)
         : null;
+
+    T? Read<T>(string key, Func<byte[], T> parse) where T : class =>
+        Try(CertificateFiles.Read(key, Text(key) ?? "", parse, warning =>
+        {
+            if (warning is not null) _warnings.Add(_plan.Given.WithLocation(warning));
+        }));
 
     string? Text(string key) => GivenFiles.Text(_plan.Given.Settings, key);
 

@@ -89,6 +89,8 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
         if ((ca ?? cert ?? name) is null && !(parsed.GetValue(_tls) ?? IsOn("ZAB_TLS"))) return null;
         var password = ReadSecret(parsed, _passwordFile) ?? Variable("ZAB_CERT_PASSWORD");
         var tls = new ClientTls(TlsFiles.Open(ca, cert, key, password), name);
+        if (tls.Files.Last.Problem is { } problem)
+            parsed.InvocationConfiguration.Error.WriteLine($"warning: {problem}");
         if (tls.Certificate is { } own
             && CertificateRules.DateWarning(CertificateRules.ChainOf(own), DateTimeOffset.UtcNow) is { } warning)
         {

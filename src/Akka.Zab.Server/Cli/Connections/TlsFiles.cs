@@ -13,9 +13,13 @@ internal static class TlsFiles
     const string PasswordAdvice = "Give the password with --cert-password-file or ZAB_CERT_PASSWORD.";
 
     /// <summary>Reads the files that are named. The key file is used only if the certificate's has no key.</summary>
-    public static ClientTlsFiles Open(string? ca, string? certificate, string? key, string? password) => new(
-        ca is null ? null : Reader("--ca or ZAB_CA", ca, CertificateFiles.Authorities),
-        certificate is null ? null : CertificateReader(certificate, key, password));
+    public static ClientTlsFiles Open(string? ca, string? certificate, string? key, string? password)
+    {
+        string? warning = null;
+        return new ClientTlsFiles(
+            ca is null ? null : Reader("--ca or ZAB_CA", ca, CertificateFiles.Authorities, text => warning = text),
+            certificate is null ? null : CertificateReader(certificate, key, password), () => warning);
+    }
 
     static Func<SslStreamCertificateContext> CertificateReader(string file, string? keyFile, string? password)
     {
@@ -66,9 +70,9 @@ internal static class TlsFiles
 
     static bool HasKey(string pem) => pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
 
-    static Func<T> Reader<T>(string source, string file, Func<byte[], T> parse)
+    static Func<T> Reader<T>(string source, string file, Func<byte[], T> parse, Action<string?>? warn = null)
     {
-        var read = CertificateFiles.Read(source, file, parse);
+        var read = CertificateFiles.Read(source, file, parse, warn);
         return () => Read(source, file, read);
     }
 
