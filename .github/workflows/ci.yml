@@ -75,3 +75,8 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/${{ matrix.command }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: ${{ matrix.command }} on ${{ matrix.os }}
+          path: artifacts/test-results

@@ -12,8 +12,22 @@ namespace Akka.Zab.Server.Tests;
 /// </summary>
 internal static class Program
 {
+    public const string StartsServers = "start-servers";
+
     static async Task Main(string[] arguments)
     {
+        if (arguments is [StartsServers])
+        {
+            await (await ServerProcesses.StartAsync()).DisposeAsync();
+            return;
+        }
+
+        if (arguments is [Disaster.DisasterTests.Mode, var logs])
+        {
+            await Disaster.DisasterTests.RunAsync(logs);
+            return;
+        }
+
         if (arguments is [Files.FailingDiskTests.Mode, var folder])
         {
             Files.FailingDiskTests.Run(folder);

@@ -200,6 +200,7 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
             .. _unsupervised.Values.Select(server => server.Output),
             .. Enumerable.Range(1, Servers).Where(id => File.Exists(LogFile(id))).Select(Log),
         ];
+        ServerLogs.CopyFrom(Folder);
         Directory.Delete(Folder, recursive: true);
         LogFlood.AssertNone(logs);
     }

@@ -36,6 +36,9 @@ internal sealed partial record MarkdownPage(string Name, string Text)
 
     string Prose => CodeBlock().Replace(Text, "");
 
+    /// <summary>Returns the first code block that contains a text.</summary>
+    public string BlockWith(string text) => CodeBlocks.First(block => block.Contains(text, StringComparison.Ordinal));
+
     public static MarkdownPage Read(string name) =>
         new(name, File.ReadAllText(Path.Combine(Repository.Folder, name)).ReplaceLineEndings("\n"));
 

@@ -17,10 +17,10 @@ internal sealed class SteadyWriter : IAsyncDisposable
     readonly Task _running;
     volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SteadyWriter(ZabClient client, string name)
+    public SteadyWriter(ZabClient client, string name, TimeSpan pause = default)
     {
         (_client, _name, _session) = (client, name, client.SessionId);
-        _running = Task.Run(RunAsync);
+        _running = Task.Run(() => RunAsync(pause));
     }
 
     public List<string> Acknowledged { get; } = [];
@@ -52,7 +52,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
         _stop.Dispose();
     }
 
-    async Task RunAsync()
+    async Task RunAsync(TimeSpan pause)
     {
         for (var i = 0; !_stop.IsCancellationRequested; i++)
         {
@@ -68,6 +68,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
             var done = _next;
             _next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             done.SetResult();
+            await Task.Delay(pause);
         }
     }
 }

@@ -7,7 +7,11 @@ public sealed class FolderOfFiles : IDisposable
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("zab-settings-").FullName;
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose()
+    {
+        ServerLogs.CopyFrom(Folder);
+        Directory.Delete(Folder, recursive: true);
+    }
 
     /// <summary>The absolute path of a file, with this system's separators.</summary>
     public string PathOf(string name) => Path.Combine(Folder, name.Replace('/', Path.DirectorySeparatorChar));

@@ -70,6 +70,34 @@ public sealed class CiScriptTests : IDisposable
         Assert.EndsWith($"Slowest test classes:\n{classes}1 passed, 0 failed, 0 skipped\n", output);
     }
 
+    [Theory]
+    [InlineData("Passed: 1", "", false)]
+    [InlineData("Passed: 1, Failed: 1", "", true)]
+    [InlineData("Passed: 1, Skipped: 1", "", true)]
+    [InlineData("Passed: 1", "test", true)]
+    public async Task Only_a_failed_run_keeps_its_results_and_logs(string counts, string failing, bool keeps)
+    {
+        const string WriteLogs = "$(mkdir $SERVER_LOGS $TMPDIR/zab-a; touch $SERVER_LOGS/1.log $TMPDIR/zab-a/2.log)";
+        _clone.Write("results.trx", "");
+
+        var (_, output) = await RunAsync("", results: counts + WriteLogs, failing: failing);
+
+        Assert.Equal(keeps, output.Contains("artifacts/test-results"));
+        Assert.All(
+            ["results.trx", "test.log", "servers/1.log", "zab-a/2.log"],
+            file => Assert.Equal(keeps, File.Exists(_clone.PathOf($"artifacts/test-results/{file}"))));
+    }
+
+    [Fact]
+    public async Task The_logs_of_server_processes_outlast_their_fixture()
+    {
+        await Command.For(typeof(Program).Assembly, Program.StartsServers).With("SERVER_LOGS", _clone.Folder)
+            .OutputAsync();
+
+        Assert.Equal(3, Directory.GetFiles(_clone.Folder, "*-server.log").Length);
+        Assert.Contains(Directory.GetFiles(_clone.Folder), static log => File.ReadAllText(log).Contains("ready: "));
+    }
+
     [Fact]
     public async Task Coverage_counts_each_line_of_the_source_once()
     {

@@ -12,6 +12,7 @@ public sealed class ZabProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly Channel<string> _lines = Channel.CreateUnbounded<string>();
     private readonly StringBuilder _output = new();
+    private readonly TextWriter _log;
     private int _openStreams = 2;
 
     private ZabProcess(Command command)
@@ -19,6 +20,8 @@ public sealed class ZabProcess : IAsyncDisposable
         // With W^X the runtime maps its code from a file, to which a wrapper's file size limit would apply.
         if (command.Line[0] != Command.DotNetHost) command = command.With("DOTNET_EnableWriteXorExecute", "0");
         _process = command.InOwnSession().Start();
+        _log = ServerLogs.Create(_process.Id);
+        _log.WriteLine(command);
         _process.OutputDataReceived += (_, line) => Received(line.Data);
         _process.ErrorDataReceived += (_, line) => Received(line.Data);
         _process.BeginOutputReadLine();
@@ -154,10 +157,16 @@ public sealed class ZabProcess : IAsyncDisposable
     {
         if (line is null)
         {
-            if (Interlocked.Decrement(ref _openStreams) == 0) _lines.Writer.Complete();
+            if (Interlocked.Decrement(ref _openStreams) > 0) return;
+            _log.Dispose();
+            _lines.Writer.Complete();
             return;
         }
-        lock (_output) _output.AppendLine(line);
+        lock (_output)
+        {
+            _output.AppendLine(line);
+            _log.WriteLine(line);
+        }
         _lines.Writer.TryWrite(line);
     }
 }
