@@ -27,7 +27,7 @@ public sealed class ZabTlsOptions : SslClientAuthenticationOptions
     /// <param name="certificatePassword">The password of that file, if it has one.</param>
     /// <exception cref="ConfigurationException">A file cannot be used.</exception>
     public ZabTlsOptions(string? authorities, string? certificate = null, string? certificatePassword = null)
-        : this(ClientTlsFiles.Open("", authorities, certificate, certificatePassword))
+        : this(ClientTlsFiles.Open(("authorities", authorities), ("certificate", certificate), certificatePassword))
     {
     }
 

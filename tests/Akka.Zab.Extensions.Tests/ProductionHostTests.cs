@@ -48,7 +48,7 @@ public sealed class ProductionHostTests : IDisposable
         await SetTimeoutAsync("00:00:11");
         var registry = new ZabServiceRegistry(zab, "/services");
 
-        await using var old = await StartAsync("old", tls);
+        await using var old = await StartAsync("old", certificate);
         var url = old.Urls.Single();
         Assert.Equal("00:00:11", old.Configuration["Zab:SessionTimeout"]);
         await OneServer.UntilAsync(() => _events.Contains("old leads") && _events.Contains("old runs the job"));
@@ -61,7 +61,7 @@ public sealed class ProductionHostTests : IDisposable
         await SetTimeoutAsync("00:00:12");
         await OneServer.UntilAsync(() => old.Configuration["Zab:SessionTimeout"] == "00:00:12");
 
-        await using var successor = await StartAsync("new", tls);
+        await using var successor = await StartAsync("new", certificate);
         var stream = await _http.GetStreamAsync($"{url}/events");
         var (brief, slow) = (_http.GetStringAsync($"{url}/order/2"), _http.GetStringAsync($"{url}/order/8"));
         await OneServer.UntilAsync(() => _events.Count(static happened => happened == "request") == 2);
@@ -89,16 +89,20 @@ public sealed class ProductionHostTests : IDisposable
 
     private bool IsLogged(string text) => _log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal));
 
-    private async Task<WebApplication> StartAsync(string name, ZabTlsOptions tls)
+    private async Task<WebApplication> StartAsync(string name, string certificate)
     {
         var url = $"http://127.0.0.1:{FreePorts.One()}";
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls(url);
         builder.Logging.ClearProviders().AddProvider(_log);
-        builder.Configuration.AddInMemoryCollection([new("Zab:ConnectionString", $"127.0.0.1:{_port}/orders")]);
+        builder.Configuration.AddInMemoryCollection(
+        [
+            new("Zab:ConnectionString", $"127.0.0.1:{_port}/orders"), new("Zab:Tls", "true"),
+            new("Zab:TlsAuthorities", _authority.PemFile()), new("Zab:TlsCertificate", certificate),
+            new("Zab:TlsCertificatePassword", Authority.Password),
+        ]);
 
-        builder.Services.AddZabClient(builder.Configuration.GetSection("Zab"))
-            .Configure(zab => zab.ConfigureClient = client => client with { Tls = tls });
+        builder.Services.AddZabClient(builder.Configuration.GetSection("Zab"));
         builder.AddZabConfiguration("/config", optional: true);
 
         builder.Services.AddSingleton(new Reporter(name, _events)).AddHealthChecks().AddZab();

@@ -169,7 +169,8 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
         var names = new TlsFileNames(
             reader.Text("tls.authorities"), reader.Text("tls.certificate"), reader.Text("tls.certificate-password"));
         var files = TlsFilesByOwner.GetOrCreateValue(owner).GetOrAdd(
-            names, static of => ClientTlsFiles.Open($"{Path}.tls.", of.Authorities, of.Certificate, of.Password));
+            names, static of => ClientTlsFiles.Open(
+                ($"{Path}.tls.authorities", of.Authorities), ($"{Path}.tls.certificate", of.Certificate), of.Password));
         return new ZabTlsOptions(files) { TargetHost = host.Length == 0 ? null : host };
     }
 

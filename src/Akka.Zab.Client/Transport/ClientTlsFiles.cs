@@ -29,14 +29,15 @@ internal sealed class ClientTlsFiles(
     public ClientTlsContent Last { get; private set; } =
         new(authorities?.Invoke(), certificate?.Invoke(), warning?.Invoke());
 
-    /// <summary>Reads the files that are named. In messages, the prefix precedes the names of the settings.</summary>
+    /// <summary>Reads the files that are named. Messages begin with the key of the setting.</summary>
     /// <exception cref="ConfigurationException">A file cannot be used.</exception>
-    public static ClientTlsFiles Open(string prefix, string? authorities, string? certificate, string? password)
+    public static ClientTlsFiles Open(
+        (string Key, string? Path) authorities, (string Key, string? Path) certificate, string? password)
     {
         string? warning = null;
         return new ClientTlsFiles(
-            Reader($"{prefix}authorities", authorities, CertificateFiles.Authorities, text => warning = text),
-            Reader($"{prefix}certificate", certificate, content => CertificateFiles.Client(content, password)),
+            Reader(authorities.Key, authorities.Path, CertificateFiles.Authorities, text => warning = text),
+            Reader(certificate.Key, certificate.Path, content => CertificateFiles.Client(content, password)),
             () => warning);
     }
 

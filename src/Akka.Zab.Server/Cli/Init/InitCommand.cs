@@ -99,5 +99,15 @@ internal sealed class InitCommand
             applications  need their certificate and ca.pem from {pathOf("clients")}
             CA            {pathOf("ca/ca.key")} can issue any identity: keep it safe, and off the servers
             """;
+        if (plan.Clients is not [var client, ..]) yield break;
+        var servers = string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client)));
+        yield return $"""
+
+            A .NET host reads these variables, or the same keys of its section Zab. Create its chroot /{client} first.
+              Zab__ConnectionString={TerminalText.ShellWord($"{servers}/{client}")}
+              Zab__Tls=true
+              Zab__TlsAuthorities={TerminalText.ShellWord(Path.Combine(plan.Folder, "clients", "ca.pem"))}
+              Zab__TlsCertificate={TerminalText.ShellWord(Path.Combine(plan.Folder, "clients", $"{client}.pem"))}
+            """;
     }
 }
