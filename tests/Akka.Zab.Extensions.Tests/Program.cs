@@ -12,6 +12,9 @@ switch (args)
             servers, int.Parse(port, CultureInfo.InvariantCulture), seed,
             TimeSpan.Parse(sessionTimeout, CultureInfo.InvariantCulture));
         return 0;
+    case ["shards", var server, var cause]:
+        await LeasedShards.RunAsync(server, leaves: cause == "leave");
+        return 0;
     case ["starve", var server, var executor]:
         StarvedHolder.Run(server, executor);
         return 0;

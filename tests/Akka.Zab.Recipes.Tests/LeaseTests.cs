@@ -154,6 +154,51 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
         Assert.False(lease.CheckLease());
     }
 
+    [Fact]
+    public async Task A_release_during_an_outage_does_not_wait_for_a_pending_acquire()
+    {
+        var lease = Lease("127.0.0.1:1", "/leases", "a", "20s");
+        var acquiring = lease.Acquire();
+
+        Assert.True(lease.Release().IsCompletedSuccessfully);
+        Assert.False(await acquiring);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Only_the_release_of_a_held_lease_waits_for_the_servers(bool isHeld)
+    {
+        var root = await ensembles.RootAsync(Via.Wire);
+        await using var proxy = FaultyProxy.Start(ensembles.Address(Via.Wire));
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, root);
+        var lease = Lease($"127.0.0.1:{proxy.Port}{root}", "/leases", "a", "20s");
+        var lost = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Assert.True(await lease.Acquire(lost.SetResult));
+        if (!isHeld) await Task.WhenAll(zab.DeleteAsync("/leases/shard%2F1"), lost.Task).WaitAsync(Patience);
+        proxy.Become(Fault.Stall);
+
+        var releasing = lease.Release();
+
+        Assert.Equal(!isHeld, releasing.IsCompleted);
+        proxy.Become(Fault.None);
+        Assert.True(await releasing);
+    }
+
+    [Fact]
+    public async Task A_refused_release_is_logged()
+    {
+        var root = await ensembles.RootAsync(Via.Wire);
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, root);
+        var lease = Lease(Via.Wire, root, "a");
+        using var log = Inbox.Create(_systems[0]);
+        _systems[0].EventStream.Subscribe(log.Receiver, typeof(Event.Warning));
+        Assert.True(await lease.Acquire());
+        await zab.SetAclAsync("/leases", [Acl.Open[0] with { Permissions = Permissions.Read }]);
+
+        await Assert.ThrowsAsync<LeaseException>(lease.Release);
+
+        Assert.NotNull(log.ReceiveWhere(static line => $"{line}".Contains("could not be released"), Patience));
+    }
+
     /// <summary>True if one of these frames is a delete (2) or a transaction (14) that names the lease.</summary>
     private static bool DeletesLease(byte[] frames)
     {
@@ -172,7 +217,7 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
     private Lease Lease(string servers, string path, string owner, string timeout)
     {
         var system = ActorSystem.Create("owner", ConfigurationFactory.ParseString($$"""
-            akka.loglevel = ERROR
+            akka.loglevel = WARNING
             {{DenyOpenServer.ClientSettings}}
             my-lease {
               lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"

@@ -49,6 +49,8 @@ internal static class Node
             .WithSingleton<Billing>(
                 "billing", Props.Create<Billing>(), new() { LeaseImplementation = new ZabLeaseOption() });
 
+        // Each stopping shard blocks a pool thread while it releases its lease.
+        ThreadPool.SetMinThreads(10 + Environment.ProcessorCount, 1);
         akka.WithShardRegion<Account>(
             "accounts",
             (_, actors) => id => Props.Create(() => new Account(id, actors.Get<Billing>())),

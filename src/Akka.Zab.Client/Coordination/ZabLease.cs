@@ -103,8 +103,21 @@ public sealed class ZabLease : Lease, ILeaseHost
     /// <exception cref="LeaseException">
     /// The servers rejected the request. The lease no longer counts as held, and becomes free when the session ends.
     /// </exception>
-    /// <remarks>An acquire that is still in flight returns false.</remarks>
-    public override Task<bool> Release() => Call(_machine.Release, "released");
+    /// <remarks>
+    /// An acquire that is still in flight returns false. If the lease is lost, or is not held during an outage, this
+    /// returns true at once, and the znode is deleted in the background. So true does not mean that the lease is free.
+    /// </remarks>
+    public override Task<bool> Release()
+    {
+        // Each stopping shard blocks a pool thread on the result, and an outage stops them all at once.
+        var waits = _machine.IsHeld
+            ? CheckLease()
+            : _hold?.Lost.IsCancellationRequested != true && _sessions.Current?.State == ConnectionState.Connected;
+        var releasing = Call(_machine.Release, "released");
+        if (waits) return releasing;
+        releasing.Forget();
+        return Task.FromResult(true);
+    }
 
     void ILeaseHost.Create() => Task.Run(CreateAsync).Forget();
 
@@ -176,6 +189,8 @@ public sealed class ZabLease : Lease, ILeaseHost
         catch (Exception e)
         {
             error = new LeaseException($"Lease {Settings.LeaseName} could not be released: {e.Message}", e);
+            // The caller may have its result already.
+            _log.Warning("{0}", error.Message);
         }
         lock (_lock) _machine.OnDeleted(error);
     }
