@@ -15,6 +15,12 @@ internal sealed partial class PartitionedService<T>(
 {
     protected override bool RestartsFailedWork => true;
 
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        WarnOfLifecycleMethods(typeof(T));
+        return base.StartAsync(cancellationToken);
+    }
+
     protected override Task RunAsync(CancellationToken stopping)
     {
         var partitions = new ZabPartitions(

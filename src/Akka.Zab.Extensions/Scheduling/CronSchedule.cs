@@ -29,6 +29,10 @@ internal static class CronSchedule
         return new JobPlanner(new ZonedSchedule(cron, IsInterval(fields), timeZone).Next);
     }
 
+    /// <summary>True if a valid schedule has Quartz's <c>?</c>, and gives a weekday by its number.</summary>
+    public static bool HasQuartzWeekdays(string schedule) => schedule.Contains('?', StringComparison.Ordinal)
+        && schedule.TrimEnd().Split()[^1].Split(',').Any(static day => day.Split('#', '/')[0].Any(char.IsAsciiDigit));
+
     /// <summary>Applies Cronos' rule: the second, minute or hour has a wildcard, a range or a step.</summary>
     private static bool IsInterval(string[] fields) => fields is [var macro]
         ? macro.ToUpperInvariant() is "@HOURLY" or "@EVERY_MINUTE" or "@EVERY_SECOND"

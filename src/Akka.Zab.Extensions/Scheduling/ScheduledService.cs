@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Zab.Extensions;
 
 /// <summary>The arguments of <c>AddScheduledService</c>.</summary>
-internal sealed record JobSettings(string Path, string Client, string Id, TimeZoneInfo TimeZone, JobPlanner Planner);
+internal sealed record JobSettings(
+    string Path, string Client, string Id, string Schedule, TimeZoneInfo TimeZone, JobPlanner Planner);
 
 /// <summary>Runs a <see cref="ScheduledJob"/> in one session after another, and logs its runs.</summary>
 internal sealed partial class ScheduledService<T> : CoordinatedService where T : class, IScheduledService
@@ -18,6 +19,7 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
     {
         var time = ZabServiceCollectionExtensions.TimeOf(services);
         _timeZone = settings.TimeZone;
+        if (CronSchedule.HasQuartzWeekdays(settings.Schedule)) LogQuartz(log, settings.Schedule, settings.Path);
         // The job reads the clock here, before the host's start returns and a test advances it.
         _job = new ScheduledJob(settings.Path, settings.Id, settings.Planner, PerformAsync, time)
         {
@@ -69,6 +71,11 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
         if (run.State == RunState.Abandoned) Work.Count(WorkTracker.Abandoned);
         LogEnded(Log, level, failure, Work.Path, run.ScheduledAt, outcome, run.Attempt);
     }
+
+    [LoggerMessage(LogLevel.Warning,
+        "If the schedule \"{Schedule}\" of {Path} comes from Quartz, it runs a day late: Sunday is 1 there, "
+        + "and 0 here. Write the weekdays by name, such as MON-FRI.")]
+    private static partial void LogQuartz(ILogger log, string schedule, string path);
 
     [LoggerMessage(LogLevel.Warning,
         "The run of {Path} for {ScheduledAt:u} has not ended, and the next is due. That one waits for it.")]

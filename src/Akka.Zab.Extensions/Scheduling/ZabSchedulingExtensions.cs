@@ -49,7 +49,7 @@ public static class ZabSchedulingExtensions
         ArgumentNullException.ThrowIfNull(services);
         timeZone ??= TimeZoneInfo.Utc;
         var job = new JobSettings(
-            Paths.Check(path), client, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", timeZone,
+            Paths.Check(path), client, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", schedule, timeZone,
             CronSchedule.Parse(schedule, timeZone));
         // Two jobs would share one election, and only one of them would ever run.
         if (services.Where(static service => service.ServiceType == typeof(JobSettings))
