@@ -81,9 +81,10 @@ internal sealed class ClientPageChecks(IPage page, Uri address)
         await Expect(page.Locator("#locks .w")).ToHaveCountAsync(1);
         var victim = new ZabMutex(second, "/stock").AcquireAsync();
 
-        await Expect(page.Locator(".dead")).ToBeVisibleAsync();
+        await Expect(page.Locator(".dead h2")).ToContainTextAsync("Possible deadlock");
+        await Expect(page.Locator(".dead .sub")).ToContainTextAsync("share its session");
         await page.ExpectContrastAsync("body");
-        await page.Locator(".dead button.main").ClickAsync();
+        await page.Locator(".dead button:not(.main)").ClickAsync();
         await page.ExpectDialogContrastAsync();
         await page.Locator(".mud-dialog button.risk").ClickAsync();
 
