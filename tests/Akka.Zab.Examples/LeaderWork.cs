@@ -39,7 +39,8 @@ public class LeaderWork(Ensembles ensembles) : Example(ensembles)
     {
         public Importer(Source<Bill, NotUsed> bills, Store store, long fencingToken)
         {
-            bills.RunForeach(bill => store.Write(bill, fencingToken), Context.Materializer())
+            bills.SelectAsync(1, bill => Task.Run(() => store.Write(bill, fencingToken)))
+                .RunWith(Sink.Ignore<bool>(), Context.Materializer())
                 .PipeTo(Self, success: () => Done.Instance);
 
             // Without these handlers, the actor would keep leading after its stream has ended.
@@ -92,6 +93,22 @@ public class LeaderWork(Ensembles ensembles) : Example(ensembles)
         await system.Terminate();
     }
 
+    [Fact]
+    public async Task A_stream_starts_no_write_after_its_term()
+    {
+        await using var sessions = Sessions(Via.Wire);
+        using var system = ActorSystem.Create("app");
+        var store = new Store();
+        var manager = system.ActorOf(Importers(sessions, Source.Repeat(new Bill(IsStalled: true)), store));
+        await store.Tokens.Reader.ReadAsync(ct);
+
+        system.Stop(manager);
+        await manager.WatchAsync(ct).ContinueWith(_ => store.Resumed.SetResult(), TaskScheduler.Default);
+
+        await system.Terminate();
+        Assert.Equal(0, store.Tokens.Reader.Count);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_term_ends_with_its_stream(bool fails)
     {
@@ -117,7 +134,10 @@ public class LeaderWork(Ensembles ensembles) : Example(ensembles)
     {
         public Channel<long> Tokens { get; } = Channel.CreateUnbounded<long>();
 
-        public void Write(Bill _, long fencingToken) => Tokens.Writer.TryWrite(fencingToken);
+        public TaskCompletionSource Resumed { get; } = new();
+
+        public bool Write(Bill bill, long fencingToken) =>
+            Tokens.Writer.TryWrite(fencingToken) && (!bill.IsStalled || Resumed.Task.Wait(TimeSpan.FromMinutes(2)));
     }
 
     /// <summary>Has one row, which a transaction locks until it is disposed.</summary>

@@ -10,8 +10,9 @@ internal static class OrdersApp
     public static WebApplication Build(string[] args)
     {
         var builder = WebApplication.CreateBuilder(args);
-        builder.Services.AddZabClient(builder.Configuration["zab"] ?? "localhost:2181");
-        var address = builder.Configuration["address"] ?? builder.Configuration["urls"]!;
+        builder.Services.AddZabClient(builder.Configuration.GetSection("Zab"));
+        var address = builder.Configuration["address"]
+            ?? builder.Configuration["urls"]!.Split(';').First(url => url.StartsWith("http:"));
         builder.Services.AddZabServiceRegistration((_, me) => (me.Service, me.Address) = ("orders", new Uri(address)));
         builder.Services.AddZabServiceDiscovery().ConfigureHttpClientDefaults(http => http.AddServiceDiscovery());
         var app = builder.Build();

@@ -31,6 +31,9 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     /// <summary>Starts a server's process from its arguments.</summary>
     public Func<string[], ZabProcess> Launch { get; init; } = ZabProcess.Start;
 
+    /// <summary>What <c>zab init</c> has printed.</summary>
+    public string Instructions { get; private set; } = "";
+
     public ZabProcess this[int id] => _servers[id];
 
     // The quotation mark checks the quoting in env.sh.
@@ -46,6 +49,7 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
             .. Options,
         ]);
         Assert.True(exitCode == 0, output);
+        Instructions = output;
         await Task.WhenAll(Ids.Select(StartAsync));
     }
 
