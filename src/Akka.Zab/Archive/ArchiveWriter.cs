@@ -83,6 +83,7 @@ internal sealed class ArchiveWriter(
         }
         catch (Exception e)
         {
+            RecordLoss(e);
             Close();
             Fail(e);
         }
@@ -114,6 +115,7 @@ internal sealed class ArchiveWriter(
         }
         catch (Exception e)
         {
+            RecordLoss(e);
             health.Log(LogLevel.WarningLevel, $"the last transactions could not be written. {e.Message}");
         }
     }
@@ -420,6 +422,21 @@ internal sealed class ArchiveWriter(
     {
         (failure, failuresInRow) = (null, 0);
         health.Succeeded();
+    }
+
+    /// <summary>Saves the clock, whose last zxid shows a reader that the segments lack transactions.</summary>
+    private void RecordLoss(Exception cause)
+    {
+        if (cause is not IOException or SyncFailedException)
+            return;
+        try
+        {
+            recorder?.Save();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The caller reports the first failure.
+        }
     }
 
     private void Fail(Exception cause)

@@ -59,10 +59,15 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
         if (isLast || clock.IsCutOff != wasCutOff || (work.Flushed is not null && clock.Setback is not null)
             || savedAt is not { } at || settings.Time.GetElapsedTime(at) >= ArchiveWriter.SyncDelay)
         {
-            // A step between two leaders cannot always be recovered from the segments.
-            clock.Save(run, syncs: settings.IsBackup || clock.Steps.Count > 0);
-            savedAt = settings.Time.GetTimestamp();
+            Save();
         }
+    }
+
+    public void Save()
+    {
+        // A step between two leaders cannot always be recovered from the segments.
+        clock.Save(run, syncs: settings.IsBackup || clock.Steps.Count > 0);
+        savedAt = settings.Time.GetTimestamp();
     }
 
     /// <summary>True if this server's clock was set back since the start, to a time that the run had reached.</summary>

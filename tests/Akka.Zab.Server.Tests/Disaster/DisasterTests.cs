@@ -91,7 +91,7 @@ public sealed class DisasterTests
                 {Production.BlockWith("useradd").Replace(Start, "")}
                 """);
         }
-        await hosts.RunAsync("ssh zab1 tar -cC /mnt/backups . | ssh spare1 tar -xC /var/backups/zab");
+        await hosts.RunAsync("ssh zab1 tar -cC /mnt/backups/zab . | ssh spare1 tar -xC /var/backups/zab");
         await hosts.RunOnAsync("spare1", Recovery.BlockWith("zab restore /var/backups/zab"));
         foreach (var host in Second) await hosts.RunOnAsync(host, Start);
         await WaitUntilServingAsync(hosts, Second);
@@ -107,7 +107,8 @@ public sealed class DisasterTests
         // The list may be adding its last entry.
         var count = writer.Acknowledged.Count - 1;
         await hosts.RunOnAsync(
-            "zab1", $"until zab inspect /mnt/backups --get /orders/{writer.Acknowledged[count - 1]}; do sleep 2; done");
+            "zab1",
+            $"until zab inspect /mnt/backups/zab --get /orders/{writer.Acknowledged[count - 1]}; do sleep 2; done");
         return count;
     }
 
