@@ -17,6 +17,7 @@ internal static class TlsStores
         {
             Open($"{section}.certificate.path", $"{section}.certificate.password", (content, password) => CertificateFiles.Own(content, password, default));
             Open($"{section}.authorities", $"{section}.authorities-password", CertificateFiles.Authorities);
+            Open($"{section}.revoked", "", static (content, _) => RevokedCertificates.Parse(content));
         }
         return faults;
 

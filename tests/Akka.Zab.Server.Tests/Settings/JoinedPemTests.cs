@@ -84,6 +84,18 @@ public sealed class JoinedPemTests : IDisposable
     }
 
     [Fact]
+    public async Task The_check_reports_a_file_without_a_readable_revocation_list()
+    {
+        var lists = _files.Write("two.crl", string.Concat(_cas[..2].Select(RevocationList)));
+        var file = _files.Write(
+            "zab.conf", $"akka.zab {{ server-id = 1, client-port.tls.revoked = \"{lists.Escaped()}\" }}");
+
+        var (_, output, errors) = await InProcessCommand.RunAsync("check", file);
+
+        Assert.Matches("two.crl cannot be read.*line break", output + errors);
+    }
+
+    [Fact]
     public void A_client_reports_the_file_until_it_is_repaired()
     {
         var tls = new ZabTlsOptions(Join(""));
