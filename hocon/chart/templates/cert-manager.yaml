@@ -15,6 +15,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $name }}-root
+  labels: {{ include "zab.labels" $ }}
 spec:
   selfSigned: {}
 ---
@@ -22,8 +23,12 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $name }}-ca
+  labels: {{ include "zab.labels" $ }}
 spec:
   secretName: {{ $name }}-ca
+  {{- with $.Values.labels }}
+  secretTemplate: { labels: {{ toJson . }} }
+  {{- end }}
   commonName: {{ $name }}-ca
   isCA: true
   duration: 87600h
@@ -35,6 +40,7 @@ apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
   name: {{ $name }}
+  labels: {{ include "zab.labels" $ }}
 spec:
   ca: { secretName: {{ $name }}-ca }
 {{- range $secret, $wanted := $certificates }}
@@ -43,8 +49,12 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $secret }}
+  labels: {{ include "zab.labels" $ }}
 spec:
   secretName: {{ $secret }}
+  {{- with $.Values.labels }}
+  secretTemplate: { labels: {{ toJson . }} }
+  {{- end }}
   commonName: {{ quote $wanted.commonName }}
   dnsNames: {{- toYaml $wanted.dnsNames | nindent 4 }}
   usages: [digital signature, client auth{{ if $wanted.isServer }}, server auth{{ end }}]

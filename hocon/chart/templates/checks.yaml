@@ -10,6 +10,16 @@
   {{- fail "Remove admin and prometheus from clients. The chart has these for the superuser and for metrics." }}
 {{- end }}
 
+{{- if hasKey (.Values.labels | default dict) "app" }}
+  {{- fail "Remove app from labels. The chart's selectors need its own value." }}
+{{- end }}
+
+{{- range .Values.volumes }}
+  {{- if has .name (list "data" "backups" "tmp" "config" "tls" "admin") }}
+    {{- fail (print "Rename " .name " in volumes. The chart has a volume of that name.") }}
+  {{- end }}
+{{- end }}
+
 {{- /* The claims show the size after an uninstall too. */}}
 {{- $isLarger := or (gt (dig "spec" "replicas" 0 $live | int) 3) (include "zab.hasClaim" (list . "data" (list 3 4))) }}
 {{- if and $isLarger (not .Values.replicas) }}

@@ -4,7 +4,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ $name }}
-  labels: {{ .Values.monitor.labels | default dict | toJson }}
+  labels: {{ merge (dict) (.Values.monitor.labels | default dict) (.Values.labels | default dict) | toJson }}
 spec:
   selector: { matchLabels: { app: {{ $name }} } }
   endpoints:

@@ -19,8 +19,10 @@ public sealed class ChartReleaseTests(UnpackedImage image) : ClusterTest(image)
         var first = await Cluster.RunAsync(Secrets);
         foreach (var client in (string[])["zab-client", "localhost", "123", "no"])
         {
-            var file = Path.Combine(await SaveAsync($"zab-client-{client}"), "tls.crt");
-            using var certificate = X509CertificateLoader.LoadCertificateFromFile(file);
+            var file = Path.Combine(await SaveAsync($"zab-client-{client}"), "tls-combined.pem");
+            using var certificate = X509Certificate2.CreateFromPemFile(file);
+            // Java reads only PKCS #8.
+            Assert.Equal("-----BEGIN PRIVATE KEY-----", File.ReadLines(file).First());
             Assert.Equal($"CN={client}", certificate.Subject);
             Assert.False(certificate.MatchesHostname("zab-client") || certificate.MatchesHostname("localhost"));
         }

@@ -37,12 +37,13 @@ public sealed class ChartTemplateTests
             "image=", "replicas=null", "replicas=1", "replicas=4", "storage.clas=fast", "storage.data=10", "folder=a",
             "monitor.enable=true", "clients={admin}", "clients={a,a}", "clients={A}", "clients={a.b}", "clients={1}",
             "secrets=null", "seedNodesFor=a b", "stopped=no", "resources.limit.memory=1Gi", "pod.volumes={a}",
+            "labels.app=shop", "labels.team=1", "volumes[0].name=data", "volumeMounts[0].name=a",
         ];
         foreach (var value in wrong)
         {
             var (exitCode, output) = await Helm(value, "template").RunAsync();
 
-            Assert.True(exitCode != 0 && output.Contains(value.Split('=', '.')[0]), $"{value}: {output}");
+            Assert.True(exitCode != 0 && output.Contains(value.Split('=', '.', '[')[0]), $"{value}: {output}");
         }
     }
 
@@ -89,6 +90,36 @@ public sealed class ChartTemplateTests
         Assert.DoesNotContain("server auth", client["usages"].Texts);
         Assert.Equal("no", objects["Certificate/zab-client-no"]["spec"]["commonName"].Text);
     }
+
+    [ToolFact]
+    public async Task Labels_reach_every_object_but_no_selector_or_claim_template()
+    {
+        var objects = await RenderAsync("secrets=cert-manager,monitor.enabled=true,labels.team=shop");
+
+        var servers = objects["StatefulSet/zab"]["spec"];
+        Assert.All(
+            objects.Values.Append(servers["template"]),
+            static item => Assert.Equal("shop", item["metadata"]["labels"]["team"].Text));
+        Assert.Equal(["app"], servers["selector"]["matchLabels"].Keys);
+        Assert.All(servers["volumeClaimTemplates"].Items, static one => Assert.Equal(["name"], one["metadata"].Keys));
+        // The monitor selects services by "app".
+        Assert.Equal(["team"], objects["Service/zab-client"]["metadata"]["labels"].Keys);
+    }
+
+    [ToolFact]
+    public async Task A_users_volume_is_mounted()
+    {
+        var objects = await RenderAsync("volumes[0].name=crl,volumeMounts[0].name=crl,volumeMounts[0].mountPath=/crl");
+
+        var pod = objects["StatefulSet/zab"]["spec"]["template"]["spec"];
+        Assert.Contains(pod["volumes"].Items, static one => one["name"].Text == "crl");
+        Assert.Equal("/crl", pod["containers"].Items.Single()["volumeMounts"].Items.Last()["mountPath"].Text);
+    }
+
+    [ToolFact]
+    public async Task The_headless_service_lists_the_client_ports() => Assert.Equal(
+        ["2281", "2181", "4051", "8080"],
+        (await RenderAsync("plaintext=true"))["Service/zab"]["spec"]["ports"].Items.Select(one => one["port"].Text));
 
     [Fact]
     public void The_chart_has_the_programs_version()
