@@ -9,16 +9,15 @@ public class ManualRestoreTests
     [OptInFact(ImageTests.Switch)]
     public async Task No_server_starts_on_old_or_empty_data_after_a_step_has_failed()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/operate/deployment.md"));
-        var commands = page.Split("```").Single(block => block.Contains("./zab restore"))["sh".Length..];
+        var commands = $"\ncd '{Repository.Hocon}/chart'\n{ManualSecrets.Page.BlockWith("--prepare")}";
 
         Assert.Contains("apply", await RunAsync(failing: "nothing"));
-        foreach (var step in (string[])["zab-0*mv", "zab-1*mv", "zab-2*mv", "restore"])
+        foreach (var step in (string[])["--prepare?/backups", "zab-1*--empty", "zab-2*--empty", "--finish"])
             Assert.DoesNotContain("apply", await RunAsync(step));
 
         async Task<string> RunAsync(string failing)
         {
-            var kubectl = $$"""kubectl() { echo "$1"; case "$*" in *{{failing}}*) return 1; esac; }""";
+            var kubectl = $$"""kubectl() { echo "$1"; case "$*" in *{{failing}}) return 1; esac; }""";
             return (await new Command("/bin/sh", "-c", kubectl + commands).RunAsync()).Output;
         }
     }

@@ -1,3 +1,5 @@
+using Akka.Zab.Server.Tests.Manual;
+
 namespace Akka.Zab.Server.Tests.Containers;
 
 /// <summary>The manual's commands that create the secrets of the manifest.</summary>
@@ -11,11 +13,12 @@ internal static class ManualSecrets
         }
         """;
 
+    public static MarkdownPage Page { get; } = MarkdownPage.Read("src/docs/operate/kubernetes-manifest.md");
+
     /// <summary>Runs them in a folder. Each secret becomes a subfolder, with a file for each key.</summary>
     public static async Task CreateAsync(string folder)
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/operate/deployment.md"));
-        var commands = page.Split("```").Single(block => block.Contains("kubectl create secret"))["sh".Length..];
-        await new Command("/bin/sh", "-ec", Kubectl + commands) { Folder = folder }.OutputAsync();
+        var commands = Page.BlockWith("kubectl create secret");
+        await new Command("/bin/sh", "-ec", $"{Kubectl}\n{commands}") { Folder = folder }.OutputAsync();
     }
 }

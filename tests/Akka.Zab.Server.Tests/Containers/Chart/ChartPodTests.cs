@@ -7,7 +7,6 @@ namespace Akka.Zab.Server.Tests.Containers.Chart;
 [Trait("Tier", "System"), Collection(nameof(ImageCollection))]
 public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
 {
-    private const string Zab = "kubectl exec zab-0 -- ./zab";
     private const string FirstPods = "kubectl get pod zab-0 zab-1 zab-2 -o jsonpath='{.items[*].metadata.uid}'";
 
     [OptInFact(ImageTests.Switch)]
@@ -16,6 +15,8 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await using var pods = new PodEmulator(Cluster, Host);
         Set("seedNodesFor", "orders");
         var notes = await FollowAsync("Install", 1);
+        Assert.Contains(ChartPage.Block("Install", 2), notes.Replace("  kubectl -n default", "kubectl"));
+        Assert.Contains("Zab__ConnectionString=zab-client.default.svc:2281/orders\n  Zab__Tls=true", notes);
         await FollowNotesAsync(notes);
         await using var application = ChartApplication.Start(
             Host, await SaveAsync("zab-client-orders"), Find(notes, @"connect to (\S+),") + "/orders",
@@ -59,11 +60,12 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
         await Cluster.RunAsync($"{Install} --wait; {Zab} create /state good");
         await FollowAsync("Keep a backup");
         await Cluster.RunAsync($"{Zab} set /state bad");
+        // A truncated download must leave the copy that is restored below.
+        await Cluster.RefusesAsync(ChartPage.Block("Keep a backup").Replace("cat /tmp", "head -c 100 /tmp"), "");
         var restore = ChartPage.Block("Restore").Replace("/backups --at 14:05Z", "/backups/zab.backup");
         await Cluster.RefusesAsync("kubectl exec zab-1 -- sh /etc/zab/replace-data --empty", "still runs");
 
         await Cluster.RefusesAsync(restore.Replace("from=zab-0", "from=zab-1"), "does not exist");
-        await Cluster.RunAsync($"from=zab-1; {ChartPage.Block("Restore", 1)}");
         await FollowAsync("Seed nodes");
         await Cluster.RefusesAsync(ChartPage.Block("Keep a backup"), "No server answered");
         Set("seedNodesFor", "orders");
@@ -72,12 +74,17 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
 
         // The steps end right after the backup is restored, and a rollback follows.
         await FollowAsync("Choose the backup", 1);
-        await Cluster.RunAsync(restore.Replace("zab.backup &&", "zab.backup && exit &&"));
+        await Cluster.RunAsync(restore.Replace("--finish &&", "--finish && exit &&"));
         await Cluster.RunAsync("helm rollback zab 1; kubectl delete pod -l app=zab");
         await ServesAsync("good");
         await Cluster.RunAsync($"{Zab} set /state newer");
+        const string BackupClaim = "kubectl get pvc backups-zab-1 -o jsonpath='{.metadata.uid}'";
+        var lostClaim = await Cluster.RunAsync(BackupClaim);
         await FollowAsync("Replace a lost volume");
         await ServesAsync("newer");
+        await FollowAsync("Replace a lost volume", 1);
+        await ServesAsync("newer");
+        Assert.NotEqual(lostClaim, await Cluster.RunAsync(BackupClaim));
         await FollowAsync("Uninstall");
         await Cluster.RunAsync("helm install zab hocon/chart --set image=other");
         await ServesAsync("newer");
@@ -124,14 +131,6 @@ public sealed class ChartPodTests(UnpackedImage image) : ClusterTest(image)
     }
 
     private static string Find(string text, string pattern) => Regex.Matches(text, pattern)[0].Groups[1].Value;
-
-    /// <summary>Waits until each of the three servers has this value.</summary>
-    private Task ServesAsync(string value, string space = "default") => Cluster.UntilAsync($"""
-        kubectl -n {space} wait --for=condition=Ready pod zab-0 zab-1 zab-2
-        for pod in zab-0 zab-1 zab-2; do
-          kubectl -n {space} exec $pod -- ./zab get /state --servers $pod.zab.{space}.svc:2281 | grep -x {value}
-        done
-        """);
 
     /// <summary>Closes the root, and logs in to the HTTP port as the superuser and as Prometheus.</summary>
     private async Task FollowNotesAsync(string notes)

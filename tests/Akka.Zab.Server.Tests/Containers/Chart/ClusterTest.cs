@@ -5,6 +5,7 @@ public abstract class ClusterTest : IAsyncLifetime
 {
     protected const string Install = "helm install zab hocon/chart -f values.yaml";
     protected const string Upgrade = "helm upgrade zab hocon/chart -f values.yaml";
+    protected const string Zab = "kubectl exec zab-0 -- ./zab";
 
     protected ClusterTest(UnpackedImage image)
     {
@@ -28,6 +29,14 @@ public abstract class ClusterTest : IAsyncLifetime
     /// <summary>Runs a code block of the manual.</summary>
     protected Task<string> FollowAsync(string heading, int index = 0) =>
         Cluster.RunAsync(ChartPage.Block(heading, index));
+
+    /// <summary>Waits until each of the three servers has this value.</summary>
+    protected Task ServesAsync(string value, string space = "default") => Cluster.UntilAsync($"""
+        kubectl -n {space} wait --for=condition=Ready pod zab-0 zab-1 zab-2
+        for pod in zab-0 zab-1 zab-2; do
+          kubectl -n {space} exec $pod -- ./zab get /state --servers $pod.zab.{space}.svc:2281 | grep -x {value}
+        done
+        """);
 
     /// <summary>Edits <c>values.yaml</c>.</summary>
     protected void Set(string key, string value)

@@ -25,6 +25,9 @@ internal sealed class PodEmulator : IAsyncDisposable
         _running = Task.Run(RunAsync);
     }
 
+    /// <summary>The name of a pod that gets no node; null for none.</summary>
+    public string? Unschedulable { get; set; }
+
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
@@ -57,6 +60,7 @@ internal sealed class PodEmulator : IAsyncDisposable
         // The API server deletes an unscheduled pod at once, so it must not run yet.
         if (pod["spec"]["nodeName"].Text is "")
         {
+            if (pod.Name == Unschedulable) return;
             var binding = $$"""{ "metadata": { "name": "{{pod.Name}}" }, "target": { "name": "node" } }""";
             if (TryPrepare(pod) is not null) await _cluster.CallAsync("POST", $"{PathOf(pod)}/binding", binding);
             return;
@@ -78,7 +82,7 @@ internal sealed class PodEmulator : IAsyncDisposable
             from service in Beside(pod, "services")
             where service["spec"]["selector"]["app"].Text == pod["metadata"]["labels"]["app"].Text
             select $"{service.Name}.{NamespaceOf(pod)}.svc";
-        _host.AddNetwork(container.Name, services);
+        _host.AddNetwork(container.Name, [.. services, $"{pod.Name}.{pod["spec"]["subdomain"].Text}"]);
         _started[UidOf(pod)] = (container, _host.Start(container));
         var words = _host.Exec(container, "env").Line.Select(static word => $"'{word.Replace("'", @"'\''")}'");
         _cluster.Files.Write($"exec/{NamespaceOf(pod)}/{pod.Name}", $"exec {string.Join(' ', words)} \"$@\"");

@@ -1,0 +1,130 @@
+using System.Text.RegularExpressions;
+using Akka.Zab.Server.Tests.Dependents;
+
+namespace Akka.Zab.Server.Tests.Containers.Chart;
+
+/// <summary>The manual's restore ends early, and the operator then follows its page.</summary>
+[Trait("Tier", "System"), Collection(nameof(ImageCollection))]
+public sealed class InterruptedRestoreTests(UnpackedImage image) : ClusterTest(image)
+{
+    private const string Backup = "/backups/zab.backup";
+
+    // This pod stops first, so it lacks the last writes.
+    private static readonly string[] Steps = Restore("zab-2", Backup).Split("&&\n");
+    private static readonly string Start = string.Join("&&\n", Steps[^2..]);
+
+    private static readonly (string LastStep, Next Next)[] Cases =
+    [
+        ("kubectl wait", Next.Nothing),
+        ("stopped=true", Next.Start),
+        ("others=", Next.Repeat),
+        ("--prepare", Next.Start),
+        ("--empty", Next.RestoreReplaced),
+        ("--empty", Next.Repeat),
+        ("--finish", Next.RestoreReplaced),
+        ("helm upgrade", Next.Repeat),
+    ];
+
+    private enum Next
+    {
+        Nothing,
+        Start,
+        RestoreReplaced,
+        Repeat,
+    }
+
+    [OptInFact(ImageTests.Switch)]
+    public async Task Each_interruption_ends_with_all_old_writes_or_exactly_the_backup()
+    {
+        Assert.Equal(Enumerable.Range(0, Steps.Length - 1), Cases.Select(row => IndexOf(row.LastStep)).Distinct());
+        await using var pods = new PodEmulator(Cluster, Host);
+        await Cluster.RunAsync(
+            $"{Install} --wait; {Zab} create /state backup; kubectl exec zab-2 -- ./zab backup {Backup}");
+        foreach (var (number, (lastStep, next)) in Cases.Index())
+        {
+            await Cluster.RunAsync($"{Zab} set /state old-{number}");
+            var acknowledged = await WriteDuringAsync(number, string.Join("&&\n", Steps[..(IndexOf(lastStep) + 1)]));
+
+            if (next == Next.Start) await Cluster.RunAsync(Start);
+            if (next == Next.RestoreReplaced) await RestoreReplacedAsync();
+            // The first step fails for a pod that is being replaced, and the page says to run all steps again.
+            if (next == Next.Repeat) await Cluster.UntilAsync(Restore("zab-2", Backup));
+
+            await ServesAsync(next == Next.Repeat ? "backup" : $"old-{number}");
+            var names = Lines(await Cluster.RunAsync($"{Zab} ls /"));
+            if (next == Next.Repeat) Assert.Equal(["state", "zookeeper"], names);
+            else Assert.Empty(acknowledged.Except(names));
+        }
+    }
+
+    [OptInFact(ImageTests.Switch)]
+    public async Task A_pending_pod_or_a_wrong_backup_changes_nothing()
+    {
+        await using var pods = new PodEmulator(Cluster, Host);
+        await Cluster.RunAsync($"{Install} --wait; {Zab} create /state old");
+        pods.Unschedulable = "zab-2";
+        await Cluster.RunAsync("kubectl delete pod zab-2");
+        await Cluster.UntilAsync("kubectl get pod zab-2");
+
+        await Cluster.RefusesAsync(Restore("zab-0", "/backups"), "timed out");
+        Assert.DoesNotContain("SERVER_STOPPED", await Cluster.RunAsync("kubectl get statefulset zab -o yaml"));
+        pods.Unschedulable = null;
+        await ServesAsync("old");
+
+        await Cluster.RefusesAsync(Restore("zab-2", "/backups/mistyped"), "does not exist");
+        await Cluster.RunAsync(Start);
+        await ServesAsync("old");
+    }
+
+    [OptInFact(ImageTests.Switch)]
+    public async Task The_manifests_restore_reads_the_backup_before_it_replaces_data()
+    {
+        await using var pods = new PodEmulator(Cluster, Host);
+        var page = ManualSecrets.Page;
+        await Cluster.RunAsync($"cp hocon/kubernetes.yaml hocon/chart/*.sh .; {page.BlockWith("create secret")}");
+        await Cluster.UntilAsync("kubectl wait --for=condition=Ready pod zab-0 zab-1 zab-2");
+        await Cluster.RunAsync($"{Zab} create /state backup");
+        await FollowAsync("Keep a backup");
+        await Cluster.RunAsync($"{Zab} set /state old");
+        var restore = page.BlockWith("--prepare").Replace("/backups", Backup);
+        await Cluster.RefusesAsync(restore, "still runs");
+        await Cluster.RunAsync(page.BlockWith("kubectl patch"));
+        await Cluster.UntilAsync("for n in 0 1 2; do kubectl exec zab-$n -- printenv SERVER_STOPPED; done");
+
+        await Cluster.RefusesAsync(restore, "does not exist");
+        Assert.DoesNotContain(
+            "old.", await Cluster.RunAsync("for n in 0 1 2; do kubectl exec zab-$n -- ls /data; done"));
+
+        await FollowAsync("Choose the backup", 1);
+        await Cluster.RunAsync(restore);
+        await Cluster.UntilAsync($"{Zab} get /state | grep -x backup");
+    }
+
+    private static string Restore(string pod, string source) =>
+        ChartPage.Block("Restore").Replace("from=zab-0", $"from={pod}").Replace("/backups --at 14:05Z", source);
+
+    private static int IndexOf(string step) => Array.FindLastIndex(Steps, line => line.Contains(step));
+
+    private static string[] Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Runs commands beside a client that creates znodes, and returns the acknowledged names.</summary>
+    private async Task<string[]> WriteDuringAsync(int prefix, string commands)
+    {
+        await Cluster.RunAsync($$"""
+            write() { {{Zab}} create /{{prefix}}-$1 >&2 && echo {{prefix}}-$1; }
+            write 0 >acknowledged; touch writing
+            for n in {1..300}; do [ -e writing ] && write $n || break; done >>acknowledged &
+            trap 'rm writing; wait' EXIT
+            {{commands}}
+            """);
+        return await File.ReadAllLinesAsync(Cluster.Files.PathOf("acknowledged"));
+    }
+
+    private async Task RestoreReplacedAsync()
+    {
+        var latest = (await FollowAsync("Give up")).Split("== ")[1..].MaxBy(static report =>
+            Regex.Matches(report, @"\b0x[0-9a-f]+").Max(static zxid => (long?)Convert.ToInt64(zxid.Value, 16)))!
+            .Split();
+        await Cluster.RunAsync(Restore(latest[0], latest[1]));
+    }
+}
