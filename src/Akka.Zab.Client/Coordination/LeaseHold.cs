@@ -23,6 +23,9 @@ internal sealed class LeaseHold : Hold
 
     private LeaseHold(ZabClient zab, string path, long createdZxid) : base(zab, path, createdZxid) => _zab = zab;
 
+    /// <summary>Receives the refusal of the release, also if an outage has moved that to the background.</summary>
+    public Action<ZabException>? OnRefused { get; set; }
+
     /// <summary>Takes the lease; null if another owner has it, in this session or another.</summary>
     /// <exception cref="ZabException">The session has ended, or the servers rejected a request.</exception>
     public static async Task<LeaseHold?> TakeAsync(ZabClient zab, string path, byte[] owner)
@@ -104,7 +107,15 @@ internal sealed class LeaseHold : Hold
         {
             // A quota or a full server refuses the sibling, but must not prevent a release.
         }
-        await new OwnedZnode(_zab, Path, FencingToken).DeleteAsync().ConfigureAwait(false);
+        try
+        {
+            await new OwnedZnode(_zab, Path, FencingToken).DeleteAsync().ConfigureAwait(false);
+        }
+        catch (ZabException e) when (!_zab.Hub.Lease.HasEnded)
+        {
+            OnRefused?.Invoke(e);
+            throw;
+        }
     }
 
     private static async Task<bool> AttemptAsync(ZabClient zab, string path, long createdZxid)

@@ -184,13 +184,13 @@ public sealed class ZabLease : Lease, ILeaseHost
         LeaseException? error = null;
         try
         {
-            await _hold!.DisposeAsync().ConfigureAwait(false);
+            // The caller may have its result already.
+            _hold!.OnRefused = e => _log.Warning("Lease {0} could not be released: {1}", Settings.LeaseName, e.Message);
+            await _hold.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception e)
         {
             error = new LeaseException($"Lease {Settings.LeaseName} could not be released: {e.Message}", e);
-            // The caller may have its result already.
-            _log.Warning("{0}", error.Message);
         }
         lock (_lock) _machine.OnDeleted(error);
     }
