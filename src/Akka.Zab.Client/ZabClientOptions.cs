@@ -153,6 +153,9 @@ public sealed record ZabClientOptions
     /// </summary>
     internal Action<string>? OnUnreachable { get; init; }
 
+    /// <summary>Called with the reason why a TLS file is not in use. It must not block or throw.</summary>
+    internal Action<string>? OnTlsFileProblem { get; init; }
+
     /// <summary>Looks up a server's name for ZooKeeper's protocol; may block.</summary>
     internal Func<string, IPAddress[]> Resolve { get; init; } = Dns.GetHostAddresses;
 

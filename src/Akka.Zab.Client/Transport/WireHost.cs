@@ -91,8 +91,9 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     /// <summary>Warns of an unusable TLS file, once for as long as the problem stays the same.</summary>
     public void ReportTlsFiles(string? problem)
     {
-        if (Interlocked.Exchange(ref _tlsFileProblem, problem) != problem && problem is not null)
-            _log?.Invoke(true, problem);
+        if (Interlocked.Exchange(ref _tlsFileProblem, problem) == problem || problem is null) return;
+        _log?.Invoke(true, problem);
+        _options.OnTlsFileProblem?.Invoke(problem);
     }
 
     void ISessionEnvironment.Ask(Connect connect)

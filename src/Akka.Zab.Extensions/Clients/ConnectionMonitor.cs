@@ -53,7 +53,7 @@ internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
         {
             var client = await connect().ConfigureAwait(false);
             OnOpened(client.SessionId);
-            client.Hub.LogWarning = text => Write(() => RecipeWarns(log, text));
+            client.Hub.LogWarning = Warn;
             // The subscription ends with the client.
             _ = client.Hub.OnState(state => OnState(client.SessionId, state, client.Hub.Reason));
             return client;
@@ -68,6 +68,8 @@ internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
     /// <summary>Records that every server has failed, while the attempt to open a session goes on.</summary>
     public void OnUnreachable(string servers) =>
         OnFailed(typeof(OperationTimeoutException), $"No server answered in time: {servers}.");
+
+    public void Warn(string warning) => Write(() => RecipeWarns(log, warning));
 
     /// <summary>Logs the loss of a lock, with the cause that the client's state shows now.</summary>
     public void OnLockLost(string name, ZabClient client)

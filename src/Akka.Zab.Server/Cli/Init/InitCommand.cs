@@ -103,7 +103,9 @@ internal sealed class InitCommand
         var servers = string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client)));
         yield return $"""
 
-            A .NET host reads these variables, or the same keys of its section Zab. Create its chroot /{client} first.
+            Give the application {client} its subtree:
+              zab create /{client} --acl x509:CN={client}:cdrwa
+            As a .NET host, it then needs these variables, or the same keys in its section Zab:
               Zab__ConnectionString={TerminalText.ShellWord($"{servers}/{client}")}
               Zab__Tls=true
               Zab__TlsAuthorities={TerminalText.ShellWord(Path.Combine(plan.Folder, "clients", "ca.pem"))}
