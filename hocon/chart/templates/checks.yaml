@@ -20,6 +20,12 @@
   {{- end }}
 {{- end }}
 
+{{- range .Values.volumeMounts }}
+  {{- if has (clean .mountPath) (list "/data" "/backups" "/tmp" "/etc/zab" "/etc/zab-tls" "/etc/zab-admin") }}
+    {{- fail (print "Change " .mountPath " in volumeMounts. The chart mounts a volume there.") }}
+  {{- end }}
+{{- end }}
+
 {{- /* The claims show the size after an uninstall too. */}}
 {{- $isLarger := or (gt (dig "spec" "replicas" 0 $live | int) 3) (include "zab.hasClaim" (list . "data" (list 3 4))) }}
 {{- if and $isLarger (not .Values.replicas) }}

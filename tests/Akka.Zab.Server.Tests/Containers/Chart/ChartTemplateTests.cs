@@ -38,6 +38,7 @@ public sealed class ChartTemplateTests
             "monitor.enable=true", "clients={admin}", "clients={a,a}", "clients={A}", "clients={a.b}", "clients={1}",
             "secrets=null", "seedNodesFor=a b", "stopped=no", "resources.limit.memory=1Gi", "pod.volumes={a}",
             "labels.app=shop", "labels.team=1", "volumes[0].name=data", "volumeMounts[0].name=a",
+            "volumeMounts[0].name=a,volumeMounts[0].mountPath=/data/",
         ];
         foreach (var value in wrong)
         {

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Akka.Zab.Server.Tests.Dependents;
 
 namespace Akka.Zab.Server.Tests.Containers.Chart;
@@ -43,6 +42,7 @@ public sealed class InterruptedRestoreTests(UnpackedImage image) : ClusterTest(i
         foreach (var (number, (lastStep, next)) in Cases.Index())
         {
             await Cluster.RunAsync($"{Zab} set /state old-{number}");
+            await DeleteAsync("/data/old.*");
             var acknowledged = await WriteDuringAsync(number, string.Join("&&\n", Steps[..(IndexOf(lastStep) + 1)]));
 
             if (next == Next.Start) await Cluster.RunAsync(Start);
@@ -122,9 +122,15 @@ public sealed class InterruptedRestoreTests(UnpackedImage image) : ClusterTest(i
 
     private async Task RestoreReplacedAsync()
     {
-        var latest = (await FollowAsync("Give up")).Split("== ")[1..].MaxBy(static report =>
-            Regex.Matches(report, @"\b0x[0-9a-f]+").Max(static zxid => (long?)Convert.ToInt64(zxid.Value, 16)))!
-            .Split();
+        // The history may be off, or lag after a kill.
+        await DeleteAsync("/data/history /data/old.*/history");
+        var folders = Lines(await FollowAsync("Give up")).Select(static line => line.Split(' ')).ToArray();
+        var latest = folders.DistinctBy(static words => words[0])
+            .MaxBy(static words => Convert.ToInt64(words[^1], 16))!;
+        await Cluster.RefusesAsync("kubectl exec zab-0 -- sh /etc/zab/replace-data --prepare /data", "has no data");
         await Cluster.RunAsync(Restore(latest[0], latest[1]));
     }
+
+    private Task<string> DeleteAsync(string paths) =>
+        Cluster.RunAsync($"for n in 0 1 2; do kubectl exec zab-$n -- sh -c 'rm -rf {paths}'; done");
 }
