@@ -3,11 +3,27 @@ using System.Globalization;
 namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
-/// Apache ZooKeeper from ZK_CLASSPATH, or else as Debian packages it. Its four-letter words and extended types are on and the limit
-/// of connections is off; nothing else is tuned. ZK_JVM_OPTS has the options of its virtual machine, a heap of 1 GB by default.
+/// Apache ZooKeeper from ZK_CLASSPATH, or else as Debian packages it. Its four-letter words and extended types are on,
+/// and the limit of connections is off. ZK_JVM_OPTS has the options of its virtual machine, a heap of 1 GB by default.
 /// </summary>
-internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", folder, firstPort: 12181)
+/// <param name="folder">Where the servers keep their data.</param>
+/// <param name="isTuned">Whether it has the fastest durable settings that are known for two cores.</param>
+internal sealed class ZooKeeperEnsemble(string folder, bool isTuned = false)
+    : Ensemble(isTuned ? Tuned : Default, folder, firstPort: 12181 + ShiftOf(isTuned))
 {
+    /// <summary>The names of the two set-ups in the samples.</summary>
+    public const string Default = "ZooKeeper", Tuned = "tuned ZooKeeper";
+
+    private const string TunedOptions = "-XX:+UseParallelGC -Xms1g";
+
+    private const string TunedSettings =
+        """
+        nio.numWorkerThreads=0
+        commitProcessor.numWorkerThreads=0
+        commitProcessor.maxCommitBatchSize=100
+        commitProcessor.maxReadBatchSize=1000
+        """;
+
     private static readonly string Options =
         Environment.GetEnvironmentVariable("ZK_JVM_OPTS") is { Length: > 0 } options ? options : "-Xmx1g";
 
@@ -44,7 +60,7 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     {
         var members = Shape.Servers == 1 ? "" : string.Concat(Shape.Ids.Select(member =>
             $"server.{member}={Address(member)}:{(member == id ? PeerPort(member) : AdvertisedPort(member))}"
-            + $":{13880 + Offset + member}\n"));
+            + $":{PeerPort(member) + 1000}\n"));
         var clientPort = Shape.IsSecured ? "secureClientPort" : "clientPort";
         ZooKeeperProcess.Configure(Folder(id), id,
             $"""
@@ -55,26 +71,32 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
             {clientPort}={Port(id)}
             {(Setup is { } setup ? TlsSettings(setup, id) : "")}
             {(Shape.HasLongBacklog ? "clientPortListenBacklog=4096" : "")}
+            {(isTuned ? TunedSettings : "")}
             {members}
             """);
     }
 
     protected override Command Program(int id)
     {
-        var debian = ZooKeeperProcess.CommandFor(Folder(id), Options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        var options = isTuned ? $"{TunedOptions} {Options}" : Options;
+        var debian = ZooKeeperProcess.CommandFor(Folder(id), options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         string[] line = [.. debian.Line];
         if (ClassPath != ZooKeeperProcess.Jar)
             line[Array.LastIndexOf(line, "-cp") + 1] = ClassPath;
         return debian with { Line = line };
     }
 
-    protected override int PeerPort(int id) => 12880 + Offset + id;
+    protected override int PeerPort(int id) => 12880 + Offset + ShiftOf(isTuned) + id;
 
-    private static string TlsSettings(InitFolder setup, int id) =>
+    /// <summary>Added to every port, so that both set-ups can run at once.</summary>
+    private static int ShiftOf(bool isTuned) => isTuned ? 100 : 0;
+
+    private string TlsSettings(InitFolder setup, int id) =>
         $"""
         serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
         ssl.keyStore.location={setup.ServerFile(id, "server.pem")}
         ssl.trustStore.location={setup.Authority}
+        {(isTuned ? "ssl.sslProvider=OPENSSL" : "")}
         sslQuorum=true
         ssl.quorum.keyStore.location={setup.ServerFile(id, "server.pem")}
         ssl.quorum.trustStore.location={setup.Authority}

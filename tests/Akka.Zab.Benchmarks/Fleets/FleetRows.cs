@@ -26,10 +26,10 @@ internal sealed class FleetRows(Part part, string prefix, string title)
         RowOf("join-ms", "all connect, register and set their watches, ms"),
         .. Bystander.Results.Select(result => RowOf($"join-{result.Name}", $"while they connect: {result.What}")),
         // TLS keeps much of its state outside the managed heap.
-        .. part == Part.Fleet ? [RowOf("heap", "live heap per connected session, KiB")] : Array.Empty<Row>(),
-        RowOf("growth", "growth of a new server's resident memory per connected session, KiB"),
-        RowOf("resident", "resident memory of a warm server with the fleet, MiB"),
-        RowOf("anonymous", "the same without mapped files, MiB"),
+        .. part == Part.Fleet ? [MemoryOf("heap", "live heap per connected session, KiB")] : Array.Empty<Row>(),
+        MemoryOf("growth", "growth of a new server's resident memory per connected session, KiB"),
+        MemoryOf("resident", "resident memory of a warm server with the fleet, MiB"),
+        MemoryOf("anonymous", "the same without mapped files, MiB"),
         RowOf("fan-ms", "all are notified of a change and read it, ms"),
         RowOf("herd-ms", "a herd is notified and lists all members, ms"),
         .. Bystander.Results.Select(result => RowOf($"herd-{result.Name}", $"during the herd: {result.What}")),
@@ -157,10 +157,16 @@ internal sealed class FleetRows(Part part, string prefix, string title)
         }
     }
 
-    private void Add(Bench bench, string name, double value) => bench.Add($"{prefix}-{name}", value);
+    private void Add(Bench bench, string name, double value)
+    {
+        if (bench.Settings.Wants($"{prefix}-{name}"))
+            bench.Add($"{prefix}-{name}", value);
+    }
 
     private bool Wants(Bench bench, string step) =>
         bench.Settings.Rows.Any(row => row.Key.StartsWith($"{prefix}-{step}", StringComparison.Ordinal));
 
     private Row RowOf(string name, string what) => new($"{prefix}-{name}", title + what, false, part);
+
+    private Row MemoryOf(string name, string what) => RowOf(name, what) with { IsMemory = true };
 }

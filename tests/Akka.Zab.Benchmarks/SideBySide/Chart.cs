@@ -1,8 +1,9 @@
 using System.Xml.Linq;
+using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Draws the headline rows as SVG bars: how many times better or worse than ZooKeeper each is.</summary>
+/// <summary>Draws the headline rows as SVG bars: their ratios to the better of the ZooKeepers.</summary>
 internal static class Chart
 {
     private const int Width = 800, Top = 68, RowHeight = 26, BarHeight = 16, Margin = 16;
@@ -36,7 +37,9 @@ internal static class Chart
     private static readonly (string Key, string Label)[] Others =
     [
         ("get", "Pipelined reads"),
+        ("mixed", "Pipelined mixed load"),
         ("set", "Pipelined sets"),
+        ("set-waiting", "Sets of 256 waiting clients"),
         ("set-spread", "Sets spread over a large tree"),
         ("set-4k", "Sets of 4 KB"),
         ("set-64k", "Sets of 64 KB"),
@@ -72,14 +75,15 @@ internal static class Chart
         var (low, high) = (Math.Min(bars.Min(bar => bar.Log), -0.5), Math.Max(bars.Max(bar => bar.Log), 0.5));
         var hasLegend = bars.Any(static bar => bar.Mark != "");
         var (axis, height) = (X(0), Top + ((bars.Length + (hasLegend ? 1 : 0)) * RowHeight) + Margin);
-        var title = $"{Table.Ours} against {samples.ZooKeeperName}";
+        var title = $"{Table.Ours} against {samples.ZooKeeperName}"
+            + (samples.Has(ZooKeeperEnsemble.Tuned) ? ", tuned where that was measured and better" : "");
         var svg = Element(
             "svg", ("width", Width), ("height", height), ("viewBox", $"0 0 {Width} {height}"), ("role", "img"),
             ("font-family", "sans-serif"), ("font-size", 13));
         svg.Add(
             new XElement(Svg + "title", title),
             Rectangle(0, 0, Width, height, "white"),
-            Text(Margin, 26, "start", Ink, $"{title}: ratios of medians, on a logarithmic scale"),
+            Text(Margin, 26, "start", Ink, $"{title}: ratios of medians, logarithmic"),
             Text(axis - 8, Top - 12, "end", Worse, "worse"),
             Text(axis + 8, Top - 12, "start", Better, "better"));
         foreach (var (index, (label, mark, log)) in bars.Index())

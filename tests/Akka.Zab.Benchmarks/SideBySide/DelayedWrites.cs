@@ -18,8 +18,7 @@ internal static class DelayedWrites
         foreach (var servers in Cases.Select(static one => one.Servers).Distinct())
         {
             Case[] cases = [.. Cases.Where(one => one.Servers == servers && settings.Wants(one.Row.Key))];
-            var wantsMutex = servers == 3
-                && (settings.Wants(MutexHandOffs.Key) || settings.Wants(MutexHandOffs.FreeKey));
+            var wantsMutex = servers == 3 && WantsLocks(settings);
             var wantsReads = servers == 3 && StaleReadRows.Delayed.Rows.Any(row => settings.Wants(row.Key));
             if (cases.Length == 0 && !wantsMutex && !wantsReads)
                 continue;
@@ -50,11 +49,14 @@ internal static class DelayedWrites
             }
 
             if (wantsMutex)
-                await LocksAsync(started, settings, relay, tools);
+                await LocksAsync(started.FindAll(static bench => WantsLocks(bench.Settings)), settings, relay, tools);
             foreach (var bench in benches)
                 await bench.Ensemble.StopAsync();
         }
     }
+
+    private static bool WantsLocks(Settings settings) =>
+        settings.Wants(MutexHandOffs.Key) || settings.Wants(MutexHandOffs.FreeKey);
 
     private static async Task LocksAsync(List<Bench> benches, Settings settings, DelayRelay relay, LoadTools tools)
     {

@@ -18,7 +18,10 @@ internal static class IdleRows
         from age in Ages
         from result in Results
         let key = $"{age.Group}-{result.Name}"
-        select new Row(key, $"idle for {age.What}: {result.What}", false, Part.Idle, age.Group);
+        select new Row(key, $"idle for {age.What}: {result.What}", false, Part.Idle, age.Group)
+        {
+            IsMemory = result.Name != "cpu",
+        };
 
     /// <summary>Starts and measures all systems in the same seconds, because the results depend on their age.</summary>
     public static async Task RunAsync(IReadOnlyList<Bench> benches, Settings settings)

@@ -1,8 +1,9 @@
 using System.Globalization;
+using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Prints the comparison in the project's README: medians with their units, the better one in bold.</summary>
+/// <summary>Prints the comparison in the project's README: medians with their units, the best in bold.</summary>
 internal static class ReadmeTable
 {
     /// <summary>The name that selects these rows on the command line.</summary>
@@ -14,6 +15,7 @@ internal static class ReadmeTable
     private static readonly Line[] Lines =
     [
         new("get", "Pipelined reads per second, on loopback"),
+        new("mixed", "Pipelined requests per second, 90 % reads"),
         new("set", "Pipelined writes per second, on loopback"),
         new("fleet-join-ms", "10,000 sessions connect", " s", Scale: 0.001),
         new("gap", "Writes pause when the leader is killed", " ms"),
@@ -31,28 +33,39 @@ internal static class ReadmeTable
     /// <exception cref="InvalidOperationException">A row lacks samples. The others are printed.</exception>
     public static void Print(Samples samples)
     {
-        Console.WriteLine($"| | {Table.Ours} | {samples.ZooKeeperName} |");
-        Console.WriteLine("|---|---:|---:|");
-        var byMissing = Lines.ToLookup(line => double.IsNaN(samples.Advantage(line.Key)));
+        string[] systems = samples.Has(ZooKeeperEnsemble.Tuned)
+            ? [Table.Ours, ZooKeeperEnsemble.Default, ZooKeeperEnsemble.Tuned]
+            : [Table.Ours, ZooKeeperEnsemble.Default];
+        var headings = systems.Select(system => system == ZooKeeperEnsemble.Default ? samples.ZooKeeperName : system);
+        Console.WriteLine($"| | {string.Join(" | ", headings)} |");
+        Console.WriteLine($"|---|{string.Concat(systems.Select(static _ => "---:|"))}");
+        var byMissing = Lines.ToLookup(
+            line => systems.Any(system => IsExpected(line, system) && !IsMeasured(line, system)));
         foreach (var line in byMissing[false])
-        {
-            var isTie = Median(line, Table.Ours) == Median(line, Table.ZooKeeper);
-            var advantage = isTie ? 1 : samples.Advantage(line.Key);
-            var (ours, theirs) = (Cell(line, Table.Ours, advantage > 1), Cell(line, Table.ZooKeeper, advantage < 1));
-            Console.WriteLine($"| {line.Label} | {ours} | {theirs} |");
-        }
+            Console.WriteLine($"| {line.Label} | {string.Join(" | ", systems.Select(system => Cell(line, system)))} |");
 
         if (byMissing[false].Any(line => samples.Mark(line.Key) != ""))
             Console.WriteLine($"\n{Samples.Legend}");
         if (byMissing[true].Select(static line => line.Key).ToArray() is [_, ..] missing)
             throw new InvalidOperationException($"Samples are missing for these rows: {string.Join(", ", missing)}.");
 
-        string Cell(Line line, string system, bool isBetter) =>
-            (isBetter ? $"**{Median(line, system)}**" : Median(line, system)) + samples.Mark(line.Key, system);
+        bool IsMeasured(Line line, string system) => samples.Of(system, line.Key).Length > 0;
+
+        string Cell(Line line, string system)
+        {
+            if (!IsMeasured(line, system))
+                return "fixed heap";
+            var (shown, best) = (Median(line, system), Median(line, samples.Best(line.Key, systems)));
+            var isTie = systems.All(other => !IsMeasured(line, other) || Median(line, other) == best);
+            return (shown == best && !isTie ? $"**{shown}**" : shown) + samples.Mark(line.Key, system);
+        }
 
         string Median(Line line, string system) =>
             TwoDigits(Samples.Median(samples.Of(system, line.Key)) * line.Scale) + line.Unit;
     }
+
+    private static bool IsExpected(Line line, string system) =>
+        system != ZooKeeperEnsemble.Tuned || !Row.Named(line.Key).IsMemory;
 
     /// <summary>Rounds to two significant digits, because the turns differ by more than the third.</summary>
     private static string TwoDigits(double value)

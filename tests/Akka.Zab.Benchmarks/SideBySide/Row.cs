@@ -31,9 +31,9 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Throughput("create", "create"),
         Throughput("ephemeral", "create ephemeral"),
         Throughput("multi", "multi of 10 sets"),
-        Time("p99-get", "get at ZooKeeper's maximum throughput, p99 ms", Part.Rounds),
-        Time("p99-set", "set at ZooKeeper's maximum throughput, p99 ms", Part.Rounds),
-        Time("p99-mixed", "mixed at ZooKeeper's maximum throughput, p99 ms", Part.Rounds),
+        Time("p99-get", "get at the default ZooKeeper's maximum rate, p99 ms", Part.Rounds),
+        Time("p99-set", "set at the default ZooKeeper's maximum rate, p99 ms", Part.Rounds),
+        Time("p99-mixed", "mixed at the default ZooKeeper's maximum rate, p99 ms", Part.Rounds),
         Time("set-one", "one set at a time, p50 ms", Part.Rounds),
         Time("get-one", "one get at a time, p50 ms", Part.Rounds),
         Time("set-cpu", "CPU time of all three servers for one set at a time, ms", Part.Rounds),
@@ -62,13 +62,16 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         LeaderFreezes.Row,
         .. IdleRows.Rows,
         .. StartRows.Rows,
-        Time("znode", "live heap for each of a million znodes with 131 bytes of data, bytes", Part.Million),
-        Time("resident", "resident memory of a server with a million znodes, MiB", Part.Million),
+        Memory("znode", "live heap for each of a million znodes with 131 bytes of data, bytes", Part.Million),
+        Memory("resident", "resident memory of a server with a million znodes, MiB", Part.Million),
         Time("restart", "restart of a killed follower with a million znodes, until it serves, s", Part.Million),
         Time("stall", "longest time without any reply during the mixed load, ms", Part.Million),
         Time("stall-server", "longest time without a reply from one server, ms", Part.Million),
         Time("stall-machine", "longest scheduling delay in the load generator meanwhile, ms", Part.Million),
     ];
+
+    /// <summary>Whether the row measures a server's memory.</summary>
+    public bool IsMemory { get; init; }
 
     /// <summary>The names that select this row on the command line.</summary>
     public IEnumerable<string> Names =>
@@ -76,6 +79,8 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         "all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Group ?? Key, Key,
         ReadmeTable.Has(Key) ? ReadmeTable.Group : Key,
     ];
+
+    public static Row Named(string key) => All.Single(row => row.Key == key);
 
     /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
     /// <remarks>A single sample says nothing about the noise, so it is never worse.</remarks>
@@ -90,6 +95,8 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     private static Row Throughput(string key, string what) => new(key, $"{what}, per second", true, Part.Rounds);
 
     private static Row Time(string key, string what, Part part) => new(key, what, false, part);
+
+    private static Row Memory(string key, string what, Part part) => new(key, what, false, part) { IsMemory = true };
 }
 
 /// <summary>What is measured together. On the command line, a part's name in kebab case selects its rows.</summary>

@@ -20,7 +20,7 @@ internal sealed class Samples(string? file)
     /// <summary>The ZooKeeper releases that were measured.</summary>
     public SortedSet<string> Releases { get; } = new(StringComparer.Ordinal);
 
-    public string ZooKeeperName => string.Join(" and ", Releases.DefaultIfEmpty(Table.ZooKeeper));
+    public string ZooKeeperName => string.Join(" and ", Releases.DefaultIfEmpty(ZooKeeperEnsemble.Default));
 
     public void Add(string system, string key, double value, bool isJitBusy = false)
     {
@@ -65,6 +65,8 @@ internal sealed class Samples(string? file)
             && double.IsFinite(value) ? value : null;
     }
 
+    public bool Has(string system) => all.Exists(sample => sample.System == system);
+
     public double[] Of(string system, string key) =>
         [.. all.Where(sample => sample.System == system && sample.Key == key).Select(sample => sample.Value).Order()];
 
@@ -75,12 +77,20 @@ internal sealed class Samples(string? file)
         all.Any(sample => sample.IsJitBusy && sample.Key == key && (system is null || sample.System == system))
             ? $" {Dagger}" : "";
 
-    /// <summary>The ratio of the medians, above 1 where Akka.Zab beats ZooKeeper; NaN if one has no samples.</summary>
+    /// <summary>
+    /// The ratio of the medians, above 1 where Akka.Zab beats the better ZooKeeper; NaN if either has no samples.
+    /// </summary>
     public double Advantage(string key)
     {
-        var ratio = Ratio(Of(Table.Ours, key), Of(Table.ZooKeeper, key));
-        return Row.All.Single(row => row.Key == key).HigherIsBetter ? ratio : 1 / ratio;
+        var ratio = Ratio(Of(Table.Ours, key), Of(Best(key, ZooKeeperEnsemble.Default, ZooKeeperEnsemble.Tuned), key));
+        return Row.Named(key).HigherIsBetter ? ratio : 1 / ratio;
     }
+
+    /// <summary>The system with the best median; the first if none has samples.</summary>
+    public string Best(string key, params string[] systems) => systems
+        .Where(system => Of(system, key).Length > 0)
+        .OrderBy(system => Median(Of(system, key)) * (Row.Named(key).HigherIsBetter ? -1 : 1))
+        .FirstOrDefault(systems[0]);
 
     public static double Median(double[] sorted) =>
         (sorted[sorted.Length / 2] + sorted[(sorted.Length - 1) / 2]) / 2;

@@ -114,10 +114,11 @@ internal static class ShortRows
         return (Samples.Median([.. runs.Select(static run => run["p50_ms"]).Order()]), runs.Sum(static run => run["ops"]));
     }
 
-    /// <summary>The rate is what ZooKeeper, or the other build, has reached so far: the median of the rounds.</summary>
+    /// <summary>Offers the median rate that the default ZooKeeper, or the other build, has reached so far.</summary>
     private static async Task<(string, double)[]> PacedAsync(Bench bench, string mode)
     {
-        double[] reached = [.. bench.Samples.Of("ZooKeeper", mode), .. bench.Samples.Of(ZabEnsemble.OtherBuild, mode)];
+        double[] reached =
+            [.. bench.Samples.Of(ZooKeeperEnsemble.Default, mode), .. bench.Samples.Of(ZabEnsemble.OtherBuild, mode)];
         if (reached.Length == 0)
             throw new InvalidOperationException($"Select the row {mode} too: it determines the offered rate.");
         var rate = Samples.Median(reached);

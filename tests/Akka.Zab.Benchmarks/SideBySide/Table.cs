@@ -7,7 +7,6 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 internal static class Table
 {
     public const string Ours = "Akka.Zab";
-    public const string ZooKeeper = "ZooKeeper";
 
     /// <summary>Prints the samples of this run, below its date, machine and method.</summary>
     public static void Print(Samples samples, string how)
@@ -20,21 +19,24 @@ internal static class Table
 
     public static void Print(Samples samples)
     {
-        var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
-        var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
+        var (isBuild, hasTuned) = (samples.Has(ZabEnsemble.OtherBuild), samples.Has(ZooKeeperEnsemble.Tuned));
+        var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeperEnsemble.Default;
         var heading = isBuild ? beside : samples.ZooKeeperName;
-        Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : "")}");
-        Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}");
+        Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : hasTuned ? " tuned | ratio |" : "")}");
+        Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : hasTuned ? "---:|---:|" : "")}");
         foreach (var row in Row.All)
         {
             var (ours, theirs) = (samples.Of(Ours, row.Key), samples.Of(beside, row.Key));
-            if (ours.Length + theirs.Length == 0)
+            var tuned = samples.Of(ZooKeeperEnsemble.Tuned, row.Key);
+            if (ours.Length + theirs.Length + tuned.Length == 0)
                 continue;
-            var ratio = Samples.Ratio(ours, theirs);
-            var verdict = !isBuild ? "" : row.IsWorse(ours, theirs) ? " **worse** |" : " |";
+            var more = isBuild ? row.IsWorse(ours, theirs) ? " **worse** |" : " |"
+                : tuned.Length > 0 ? Compared(ZooKeeperEnsemble.Tuned, tuned) : "";
             Console.WriteLine(
-                $"| {row.What} | {Cell(ours)}{samples.Mark(row.Key, Ours)} "
-                + $"| {Cell(theirs)}{samples.Mark(row.Key, beside)} | {Number(ratio)} |{verdict}");
+                $"| {row.What} | {Cell(ours)}{samples.Mark(row.Key, Ours)} |{Compared(beside, theirs)}{more}");
+
+            string Compared(string system, double[] results) =>
+                $" {Cell(results)}{samples.Mark(row.Key, system)} | {Number(Samples.Ratio(ours, results))} |";
         }
 
         if (Row.All.Any(row => samples.Mark(row.Key) != ""))

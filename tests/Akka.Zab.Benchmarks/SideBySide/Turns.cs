@@ -21,19 +21,20 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     /// <param name="key">The row.</param>
     /// <param name="measure">One measurement, which returns a result for this row and possibly for others.</param>
     public Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure) =>
-        settings.Wants(key) ? AlternateAsync(key, (bench, _) => TakeAsync(bench, key, measure)) : Task.CompletedTask;
+        AlternateAsync(
+            [.. benches.Where(bench => bench.Settings.Wants(key))], key, (bench, _) => TakeAsync(bench, key, measure));
 
     /// <summary>Gives each running system its turns, numbered from 1, without repeating any.</summary>
     public Task EachAsync(string what, Func<Bench, int, Task> take) =>
-        AlternateAsync(what, (bench, turn) => bench.TakeTurnAsync(inTurn => take(inTurn, turn)));
+        AlternateAsync(benches, what, (bench, turn) => bench.TakeTurnAsync(inTurn => take(inTurn, turn)));
 
-    private async Task AlternateAsync(string what, Func<Bench, int, Task> take)
+    private async Task AlternateAsync(IReadOnlyList<Bench> measured, string what, Func<Bench, int, Task> take)
     {
-        for (var turn = 1; benches.Count > 0 && turn <= settings.Turns; turn++)
+        for (var turn = 1; measured.Count > 0 && turn <= settings.Turns; turn++)
         {
             // The systems take turns at going first, which may be an advantage.
-            var first = taken++ % benches.Count;
-            foreach (var bench in benches.Skip(first).Concat(benches.Take(first)).Where(Runs))
+            var first = taken++ % measured.Count;
+            foreach (var bench in measured.Skip(first).Concat(measured.Take(first)).Where(Runs))
             {
                 await bench.TryAnywayAsync(what, async () =>
                 {
@@ -61,7 +62,7 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
                 continue;
             if (attempt > 1)
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}");
-            foreach (var (row, value) in results.Where(result => settings.Wants(result.Key)))
+            foreach (var (row, value) in results.Where(result => bench.Settings.Wants(result.Key)))
                 bench.Samples.Add(bench.Ensemble.Name, row, value, isJitBusy);
             return;
         }

@@ -80,8 +80,37 @@ public sealed class ChartTests : IDisposable
             "readme-table", ["Akka.Zab\tfreeze\t2000", "ZooKeeper\tfreeze\t1500", "Akka.Zab\tget\t40"]);
 
         Assert.Contains("| 2.0 s | **1.5 s** |", output, StringComparison.Ordinal);
-        Assert.Contains("missing for these rows: get, set,", output, StringComparison.Ordinal);
+        Assert.Contains("missing for these rows: get, mixed, set,", output, StringComparison.Ordinal);
         Assert.Equal(2, exitCode);
+    }
+
+    [Theory]
+    [InlineData("table", "get", 20, "| 40.0 | 10.0 | 4.00 | 20.0 | 2.00 |")]
+    [InlineData("readme-table", "get", 20, "| **40** | 10 | 20 |")]
+    [InlineData("readme-table", "get", 80, "| 40 | 10 | **80** |")]
+    [InlineData("readme-table", "get", 40, "| **40** | 10 | **40** |")]
+    [InlineData("readme-table", "gap", 20, "| 40 ms | **10 ms** | 20 ms |")]
+    [InlineData("chart", "get", 20, ">2.0"), InlineData("chart", "get", 5, ">4.0")]
+    [InlineData("chart", "gap", 5, ">8.0")]
+    public async Task The_best_of_three_systems_counts(string mode, string row, int tuned, string expected)
+    {
+        var (_, output) = await RunAsync(
+            mode, [$"Akka.Zab\t{row}\t40", $"ZooKeeper\t{row}\t10", $"tuned ZooKeeper\t{row}\t{tuned}"]);
+
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_readme_table_needs_the_tuned_ZooKeeper_except_for_memory()
+    {
+        string[] rows = ["get", "set", "fleet-tls-resident"];
+
+        var (_, output) = await RunAsync(
+            "readme-table",
+            [.. rows.Select(row => $"Akka.Zab\t{row}\t40\nZooKeeper\t{row}\t10"), "tuned ZooKeeper\tget\t20"]);
+
+        Assert.Contains("| 40 MiB | **10 MiB** | fixed heap |", output, StringComparison.Ordinal);
+        Assert.Contains("missing for these rows: mixed, set,", output, StringComparison.Ordinal);
     }
 
     [Theory]
