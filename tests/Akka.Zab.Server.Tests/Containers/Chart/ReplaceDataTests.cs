@@ -15,11 +15,16 @@ public sealed class ReplaceDataTests : IDisposable
         _pod.Write("data/journal", "old");
         var zab = _pod.Write("zab", """
             #!/bin/sh
+            echo "$*" >arguments
+            case $* in
+              inspect*) printf '%s\n' 'tree 1 znode' 'vote held' 'journal 1 row' 'damage none'; exit ;;
+              *' -h '* | *--help* | *nothing*) exit ;;
+            esac
             : >data/incoming/journal; echo writing; read -r _
             [ "$2" != damaged ] && printf %s "$2" >data/incoming/journal
             """);
         new Command("chmod", "+x", zab).Run();
-        Array.ForEach(["date", "mkdir", "mktemp", "mv", "rm", "rmdir", "sync", "touch"], Install);
+        Array.ForEach(["cp", "date", "mkdir", "mktemp", "mv", "rm", "rmdir", "sync", "touch", "tr"], Install);
     }
 
     private string Journal => File.ReadAllText(_pod.PathOf("data/journal"));
@@ -62,6 +67,29 @@ public sealed class ReplaceDataTests : IDisposable
 
         var old = Assert.Single(Directory.GetDirectories(_pod.PathOf("data")));
         Assert.Equal(("backup", "old"), (Journal, File.ReadAllText($"{old}/journal")));
+    }
+
+    [Theory]
+    [InlineData("--help"), InlineData("-h"), InlineData("--prepare --help"), InlineData("nothing")]
+    public async Task A_call_that_restores_nothing_fails_and_moves_no_data(string arguments)
+    {
+        Assert.Equal(1, (await Script(arguments.Split(' ')).RunAsync()).ExitCode);
+
+        Assert.Equal(1, (await Script("--finish").RunAsync()).ExitCode);
+        Assert.Equal("old", Journal);
+    }
+
+    [Theory]
+    [InlineData("--epoch-jump 5", "begin --yes --epoch-jump 5 ")]
+    [InlineData("--at 10m", "restore kept --at 10m "), InlineData("--at=10m", "restore kept --at=10m ")]
+    public async Task A_data_folder_continues_with_its_journal_unless_a_point_is_given(string options, string expected)
+    {
+        _pod.Write("kept/journal.db", "");
+        _pod.Write("kept/high-water-mark", "");
+
+        await Script(["--prepare", "kept", .. options.Split(' ')]).OutputAsync();
+
+        Assert.StartsWith(expected, File.ReadAllText(_pod.PathOf("arguments")), StringComparison.Ordinal);
     }
 
     private void Install(string program) => File.CreateSymbolicLink(_pod.PathOf(program), $"/usr/bin/{program}");
