@@ -4,7 +4,7 @@ namespace Akka.Zab.Server.Tests.Manual;
 [Trait("Tier", "System")]
 public class PublishedResultsTests
 {
-    private const string ReadmeSamples = "published.tsv";
+    private const string Page = "src/docs/reference/benchmarks.md", Comparisons = "Beside ZooKeeper";
 
     [Fact]
     public async Task The_readme_has_the_table_of_the_samples() => Assert.Contains(
@@ -15,28 +15,41 @@ public class PublishedResultsTests
         await PrintAsync("chart"),
         (await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/images/benchmarks.svg"))).Trim());
 
-    [Theory]
-    [InlineData("Release 0.9", ReadmeSamples), InlineData("Release 0.10", "published-0.10.tsv")]
-    public async Task Each_row_of_a_release_is_from_its_samples(string heading, string file)
+    [Fact]
+    public async Task Each_comparison_is_from_the_samples()
     {
-        var rows = Rows(Parts().Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal)));
+        var rows = Rows(Parts().Single(part => part.StartsWith($"{Comparisons}\n", StringComparison.Ordinal)));
+        var printed = Rows(await PrintAsync("table"));
+        // A table without the tuned ZooKeeper lacks the last two columns.
+        var shortHeadings = printed[..2].Select(row => string.Join('|', row.Split('|')[..^3]) + "|");
 
         Assert.NotEmpty(rows);
-        Assert.Empty(rows.Except(Rows(await PrintAsync("table", file))));
+        Assert.Empty(rows.Except(printed).Except(shortHeadings));
     }
 
     [Fact]
     public void No_other_part_has_results_of_ZooKeeper() => Assert.Equal(
-        ["Release 0.9", "Release 0.10"],
+        [Comparisons],
         Parts().Where(part => Rows(part).Any(row => row.Contains("ZooKeeper"))).Select(part => part.Split('\n')[0]));
 
-    private static string[] Parts() => MarkdownPage.Read("src/docs/reference/benchmarks.md").Text.Split("\n## ");
+    [Fact]
+    public void The_manual_names_the_settings_of_the_tuned_ZooKeeper()
+    {
+        var source = Path.Combine(Repository.Folder, "tests/Akka.Zab.Benchmarks/Ensembles/ZooKeeperEnsemble.cs");
+        var settings = MarkdownPage.Read(Page).BlockWith("numWorkerThreads").Trim().Split('\n');
+
+        Assert.Equal(
+            settings, File.ReadLines(source).Select(line => line.Trim()).SkipWhile(line => line != settings[0])
+                .TakeWhile(line => !line.StartsWith('"')));
+    }
+
+    private static string[] Parts() => MarkdownPage.Read(Page).Text.Split("\n## ");
 
     private static string[] Rows(string text) => [.. text.Split('\n').Where(line => line.StartsWith('|'))];
 
-    private static async Task<string> PrintAsync(string mode, string file = ReadmeSamples)
+    private static async Task<string> PrintAsync(string mode)
     {
-        var samples = Path.Combine(Repository.Folder, "tests/Akka.Zab.Benchmarks", file);
+        var samples = Path.Combine(Repository.Folder, "tests/Akka.Zab.Benchmarks/published.tsv");
         return (await ChartTests.Benchmarks(mode, samples).OutputAsync()).ReplaceLineEndings("\n").Trim();
     }
 }
