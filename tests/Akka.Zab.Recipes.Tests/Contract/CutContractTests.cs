@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests.Contract;
 
@@ -48,6 +49,39 @@ public sealed class CutContractTests(Ensembles ensembles) : RecipeContract
             await link.HealAsync();
             await link.AwaitAsync(ReleaseAsync(TryAsync(bench)));
         });
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task A_try_never_meets_the_node_of_an_upgrade_that_was_cancelled_during_a_cut()
+    {
+        await using var link = new CutLink();
+        await using var bench = await RecipeBench.StartAsync(ensembles, "upgrade", Form.Client, link: link);
+        var shared = new ZabSharedLock(bench.Client, RecipeTable.Path);
+        var reader = await shared.AcquireUpgradeableAsync();
+        var cancelled = 0;
+        for (var (request, wasCut) = (1, true); wasCut; request++)
+        {
+            using var caller = new CancellationTokenSource();
+            link.CutAt(request);
+            var upgrading = reader.UpgradeAsync(caller.Token);
+            wasCut = await link.LastAsync(Short, upgrading);
+            await caller.CancelAsync();
+            if (await Record.ExceptionAsync(() => upgrading) is OperationCanceledException)
+            {
+                cancelled++;
+                Assert.False(bench.Client.Hub.Outage.Cleanups.IsCompleted, $"Request {request} left no cleanup.");
+            }
+            else
+            {
+                await link.AwaitAsync((await upgrading).DisposeAsync().AsTask());
+            }
+
+            await link.HealAsync();
+            await link.AwaitAsync(ReleaseAsync(ReadAsync()));
+        }
+        Assert.True(cancelled > 1, "Both the wait in the queue and the grant must be cut.");
+
+        async Task<IAsyncDisposable?> ReadAsync() => await shared.TryAcquireSharedAsync();
+    }
 
     private static Task<IAsyncDisposable?> TryAsync(RecipeBench bench) => bench.Row.TryAsync!(bench.Source);
 

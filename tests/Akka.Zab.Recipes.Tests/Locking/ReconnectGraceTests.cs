@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Time.Testing;
@@ -71,6 +72,24 @@ public sealed class ReconnectGraceTests
         await deadline.FinishAsync(new TaskCompletionSource().Task);
 
         Assert.False(_hub.Outage.Cleanups.IsCompleted);
+    }
+
+    [Fact]
+    public void The_client_keeps_nothing_of_a_try_that_has_ended()
+    {
+        var ended = EndedTry();
+
+        GC.Collect();
+
+        Assert.False(ended.IsAlive);
+        GC.KeepAlive(_hub);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference EndedTry()
+    {
+        using var deadline = Try();
+        return new WeakReference(deadline);
     }
 
     private Deadline Try(CancellationToken cancellationToken = default) =>

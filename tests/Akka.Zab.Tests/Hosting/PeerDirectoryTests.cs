@@ -2,19 +2,22 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
+using Akka.Zab.Remoting;
 
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>
-/// Whom server 1 may contact. A port's last digit is the server's id, and its first the site. Nothing is sent.
+/// Whom server 1 may contact. A number's last two digits are a port: the site, and the server's id. Its hundreds
+/// select the host. Nothing is sent.
 /// </summary>
 public sealed class PeerDirectoryTests : IDisposable
 {
-    private static readonly int[] Original = [11, 12, 13], Copy = [21, 22, 23];
+    private static readonly int[] Original = [11, 12, 13], Copy = [21, 22, 23], OnOtherHost = [111, 112, 113];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
-    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("zab", """
+    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)ActorSystem.Create("zab", $$"""
         akka { loglevel = ERROR, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+        {{MemberAdapter.Settings}}
         """);
 
     public void Dispose()
@@ -57,6 +60,26 @@ public sealed class PeerDirectoryTests : IDisposable
     public void A_member_is_located_by_the_settings_or_nowhere() => Assert.Equal(
         [21, 22, null],
         Configuration(Original).Members.Select(Start([21, 22], Original).Locate).Select(one => one?.Port));
+
+    [Fact]
+    public void A_copy_on_another_host_stays_apart_although_it_has_the_same_ports()
+    {
+        var directory = Start(OnOtherHost, Original);
+
+        Assert.Equal([112, 113], Contacts(directory));
+        Assert.Equal(Configuration(OnOtherHost).Members, Configuration(Original).Members.Select(directory.Locate));
+    }
+
+    [Fact]
+    public void A_caller_from_a_former_address_must_authenticate_as_a_server()
+    {
+        var guard = GuardedTransport.GuardOf(_system)!;
+
+        Start(Copy, Original);
+
+        Assert.All([12, 13, 22, 23], server => Assert.True(guard.IsServer(AddressOf(server)), $"{server}"));
+        Assert.False(guard.IsServer(AddressOf(14)));
+    }
 
     [Fact]
     public void Only_a_call_from_the_original_ends_the_separation()
@@ -117,27 +140,34 @@ public sealed class PeerDirectoryTests : IDisposable
         Assert.Equal([22, 23], Contacts(Start(Copy, [[21, 12, 13]])));
     }
 
-    private static Ensemble Configuration(int[] ports) => new(
-        [.. ports.Select(port => new Member(port % 10, MemberRole.Participant) { Host = "127.0.0.1", Port = port })],
+    private static Address AddressOf(int server) => new("akka.tcp", "zab", $"127.0.{server / 100}.1", server % 100);
+
+    private static Ensemble Configuration(int[] servers) => new(
+        [
+            .. from server in servers
+               let address = AddressOf(server)
+               select new Member(server % 10, MemberRole.Participant) { Host = address.Host!, Port = server % 100 },
+        ],
         version: 1);
 
     private static int[] Contacts(PeerDirectory directory) =>
     [
         .. directory.Others.Values.Concat(directory.Elsewhere).Concat(Enumerable.Range(1, 4).Select(directory.Peer))
-            .Select(peer => ((IActorRef)peer).Path.Address.Port).OfType<int>().Distinct().Order(),
+            .Select(peer => ((IActorRef)peer).Path.Address).Where(address => address.HasGlobalScope)
+            .Select(address => Enumerable.Range(0, 200).Single(server => AddressOf(server) == address))
+            .Distinct().Order(),
     ];
 
-    private IActorRef PeerAt(int port) =>
-        _system.Provider.ResolveActorRef($"akka.tcp://zab@127.0.0.1:{port}/user/peer");
+    private IActorRef PeerAt(int server) => _system.Provider.ResolveActorRef($"{AddressOf(server)}/user/peer");
 
     private PeerDirectory Start(int[] named, params int[][] stored)
     {
-        var members = named.Select(port => $"{{ id = {port % 10}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
+        var members = named.Select(server => $"{{ id = {server % 10}, address = \"{AddressOf(server)}\" }}");
         var directory = new PeerDirectory(_system, ZabSettings.Read(ConfigurationFactory.ParseString($$"""
             akka.zab { server-id = 1, data-dir = "{{_folder.Escaped()}}", members = [{{string.Join(", ", members)}}] }
             """)));
         if (stored is [.., var latest]) directory.OnRecovered(Configuration(latest));
-        foreach (var ports in stored) directory.Update(Configuration(ports));
+        foreach (var servers in stored) directory.Update(Configuration(servers));
         return directory;
     }
 }

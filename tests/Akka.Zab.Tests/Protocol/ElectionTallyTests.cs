@@ -175,6 +175,21 @@ public class ElectionTallyTests
     }
 
     [Fact]
+    public void An_overdue_round_counts_its_voters_for_a_leader_but_not_those_that_follow_another()
+    {
+        var tally = new ElectionTally(1, new MajorityQuorum(new ServerSet(1, 2, 3, 4, 5)));
+        tally.Begin(new Vote(1, 0, 0));
+        tally.IsOverdue = true;
+        tally.Receive(new Notification(5, ServerRole.Leading, tally.Round, new Vote(5, 0, 0)));
+
+        tally.Receive(new Notification(2, ServerRole.Following, tally.Round, new Vote(4, 0, 0)));
+        Assert.Null(tally.RunningLeader());
+
+        tally.Receive(Looking(3, tally.Round, new Vote(3, 0, 0)));
+        Assert.Equal(5, tally.RunningLeader()?.Sender);
+    }
+
+    [Fact]
     public void Followers_of_a_leader_that_is_looking_again_are_not_believed()
     {
         var tally = Begin(1);
