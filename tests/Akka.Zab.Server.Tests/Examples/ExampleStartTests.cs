@@ -6,6 +6,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Tests.Containers;
+using Akka.Zab.Server.Tests.Operation;
 
 namespace Akka.Zab.Server.Tests.Examples;
 
@@ -113,7 +114,7 @@ public class ExampleStartTests
         await using var zab = ZabProcess.StartScript(
             servers.Hosts,
             $"""
-            until {status} --can-stop 1; do :; done
+            {CanStopLoop.Around($"{status} --can-stop 1")}
             ! {status} --can-stop 1 --json --servers {servers.ClientAddress(1)},{servers.ClientAddress(2)}
             """);
         Assert.True(await zab.ExitAsync() == 0, zab.Output);

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Tests.Operation;
 
 namespace Akka.Zab.Server.Tests.Init;
 
@@ -45,7 +46,7 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
         {
             foreach (var id in SecuredEnsemble.Ids)
             {
-                await AsAdminAsync($"until $ZAB status --can-stop {id}; do :; done");
+                await AsAdminAsync(CanStopLoop.Around($"$ZAB status --can-stop {id}"));
                 _servers[id].Terminate();
                 Assert.Equal(0, await _servers[id].ExitAsync());
                 Assert.DoesNotContain("secret differs", _servers[id].Output);

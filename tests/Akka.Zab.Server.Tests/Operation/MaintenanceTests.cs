@@ -43,7 +43,8 @@ public sealed class MaintenanceTests : IDisposable
 
         await servers.CloseRootAsync();
         await UntilAsync($"{ServerCondition.RuntimeReplaced} on servers 1, 2 and 3", ["status", .. login]);
-        await UntilAsync("Server 1 can stop", ["status", "--can-stop", "1", .. login]);
+        var canStop = $"$ZAB status --can-stop 1 --ca '{ca}' --cert '{admin}'";
+        await ZabProcess.RunScriptAsync(servers.Hosts, 0, CanStopLoop.Around(canStop));
         await SucceedsAsync(["lead", "--to", "2", .. login]);
         await servers.KillAsync(2);
         // A command is three transactions, with its session.
