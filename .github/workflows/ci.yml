@@ -42,19 +42,20 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The part "test" includes install, build, simulation, servers and nemesis.
+        # Together, the shards are the part "test", which includes install, build, simulation, servers and nemesis.
         command:
-          [run format, run test, run upgrades, run windows, run platforms, run turkish, run containers,
-           run docs, release]
+          [run format, run shard 1, run shard 2, run shard 3, run shard 4, run upgrades, run windows, run platforms,
+           run turkish, run containers, run docs, release]
         os: [ubuntu-latest]
         # Only a real Arm processor shows its memory ordering.
         include: [{ command: run nemesis, os: ubuntu-24.04-arm }]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     # The tests need Debian's packages, root, network namespaces, ptrace, and an init process that reaps orphans.
+    # They keep their files in /dev/shm only if they can run programs there, which --shm-size does not allow.
     container:
       image: debian:12
-      options: --privileged --init --shm-size 10g
+      options: --privileged --init --tmpfs /dev/shm:exec,size=10g
     steps:
       - name: Install what the checkout, the SDK and the release need
         run: |

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Suite;
@@ -52,6 +53,32 @@ public sealed class CiScriptTests : IDisposable
         Assert.Equal(0, (await RunAsync(arguments)).ExitCode);
         Assert.Equal(steps.Split(' '), Calls.Select(call => call.Split(' ')[0]));
         Assert.Contains(lastCall, Calls[^1]);
+    }
+
+    [Fact]
+    public async Task The_workflows_shards_run_each_test_exactly_once()
+    {
+        var workflow = File.ReadAllText(Path.Combine(Repository.Folder, ".github", "workflows", "ci.yml"));
+        var filters = new List<string>();
+        foreach (Match job in Regex.Matches(workflow, @"run (shard \d+)"))
+        {
+            Assert.Equal(0, (await RunAsync(job.Groups[1].Value)).ExitCode);
+            Assert.Equal(["restore", "build", "publish", "test"], Calls[^4..].Select(call => call.Split(' ')[0]));
+            Assert.DoesNotContain("tests/", Calls[^1]);
+            filters.Add(Regex.Match(Calls[^1], @"--filter (\S+)$").Groups[1].Value);
+        }
+
+        var projects = Directory.GetDirectories(Path.Combine(Repository.Folder, "tests"));
+        string[] tests =
+        [
+            .. projects.Select(project => $"{Path.GetFileName(project)}.Class.Test"),
+            .. typeof(CiScriptTests).Assembly.GetExportedTypes().Select(type => $"{type.FullName}.Test"),
+        ];
+        Assert.All(tests, test => Assert.Single(filters, filter => Selects(filter, test)));
+        Assert.All(filters, filter => Assert.Contains(tests, test => Selects(filter, test)));
+
+        static bool Selects(string filter, string test) => filter.Split('&').All(term => term.Trim('(', ')').Split('|')
+            .Any(condition => test.Contains(condition.Split('~')[1]) != condition.Contains("!~")));
     }
 
     [Fact]
@@ -135,12 +162,16 @@ public sealed class CiScriptTests : IDisposable
     public async Task The_tests_inherit_no_ignored_signal() =>
         Assert.Matches(@"SigIgn:\s+\w+0000\n", (await RunAsync("", results: "$(cat /proc/$$/status)")).Output);
 
-    [Fact]
-    public async Task An_unknown_part_is_refused()
+    [Theory]
+    [InlineData("tset", "there is no part 'tset'")]
+    [InlineData("shard", "name a shard from 1 to 4")]
+    [InlineData("shard 0", "name a shard from 1 to 4")]
+    [InlineData("shard 5", "name a shard from 1 to 4")]
+    public async Task An_unknown_part_is_refused(string arguments, string error)
     {
-        var (exitCode, output) = await RunAsync("tset");
+        var (exitCode, output) = await RunAsync(arguments);
         Assert.Equal(1, exitCode);
-        Assert.Contains("there is no part 'tset'", output);
+        Assert.Contains(error, output);
     }
 
     Task<(int ExitCode, string Output)> RunAsync(
