@@ -25,7 +25,7 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("orders", akka =>
         {
-            akka.AddHocon("akka.loglevel = WARNING", HoconAddMode.Prepend);
+            akka.AddHocon(FixtureSettings.Member, HoconAddMode.Prepend);
             configure(akka);
         });
         var host = builder.Build();

@@ -50,10 +50,17 @@ public sealed class CleanStopTests : IDisposable
     }
 
     [Fact]
-    public async Task One_of_three_members_leaves_nothing_held()
+    public Task One_of_three_members_leaves_nothing_held() => StopOneOfThreeAsync(hasShippedTimes: false);
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public Task The_shipped_timeouts_suffice_for_that_stop() => StopOneOfThreeAsync(hasShippedTimes: true);
+
+    private async Task StopOneOfThreeAsync(bool hasShippedTimes)
     {
+        var settings = hasShippedTimes ? "akka.loglevel = WARNING" : FixtureSettings.Member;
         var ports = FreePorts.Of(3);
-        using var stopping = Application(services => AddMember(services, 3), isMemberFirst: false);
+        using var stopping = Application(services => AddMember(services, 3), isMemberFirst: false, hasShippedTimes);
         using IHost first = Other(1), second = Other(2);
         await Task.WhenAll(stopping.StartAsync(), first.StartAsync(), second.StartAsync());
         await HoldAsync(stopping);
@@ -70,7 +77,8 @@ public sealed class CleanStopTests : IDisposable
             return builder.Build();
         }
 
-        void AddMember(IServiceCollection services, int id) => services.AddAkka("orders", akka => Quiet(akka)
+        void AddMember(IServiceCollection services, int id) => services.AddAkka("orders", akka => akka
+            .AddHocon(settings, HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", ports[id - 1])
             .WithZabMember(member =>
             {
@@ -114,7 +122,7 @@ public sealed class CleanStopTests : IDisposable
     public async Task The_host_decides_when_the_actor_system_stops()
     {
         var builder = OneServer.Builder();
-        builder.Services.AddAkka("orders", akka => Quiet(akka).WithZabMember(member => member.DataFolder = _data.FullName));
+        AddMember(builder.Services, usesAkkaHosting: true);
         using var host = builder.Build();
         await host.StartAsync();
         Assert.False(SystemOf(host).Settings.Config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"));
@@ -124,15 +132,28 @@ public sealed class CleanStopTests : IDisposable
     private void AddMember(IServiceCollection services, bool usesAkkaHosting)
     {
         var data = _data.FullName;
-        if (usesAkkaHosting) services.AddAkka("orders", akka => Quiet(akka).WithZabMember(m => m.DataFolder = data));
-        else services.AddZabMember($"akka {{ loglevel = WARNING, zab.data-dir = {HoconString(data)} }}");
+        if (usesAkkaHosting)
+        {
+            services.AddAkka("orders", akka => akka
+                .AddHocon(FixtureSettings.Member, HoconAddMode.Prepend)
+                .WithZabMember(member => member.DataFolder = data));
+        }
+        else
+        {
+            services.AddZabMember($"{FixtureSettings.Member}\nakka.zab.data-dir = \"{data.Escaped()}\"");
+        }
     }
 
-    private static IHost Application(Action<IServiceCollection> addMember, bool isMemberFirst)
+    private static IHost Application(
+        Action<IServiceCollection> addMember, bool isMemberFirst, bool hasShippedTimes = false)
     {
         var builder = OneServer.Builder();
         if (isMemberFirst) addMember(builder.Services);
-        builder.Services.AddZabClient(options => options.SessionTimeout = TimeSpan.FromSeconds(40));
+        builder.Services.AddZabClient(options =>
+        {
+            options.SessionTimeout = TimeSpan.FromSeconds(40);
+            if (!hasShippedTimes) options.AttemptTimeout = TimeSpan.FromSeconds(20);
+        });
         builder.Services.AddSingleton<Progress>().AddLeaderService<Billing>("/leaders/billing");
         builder.Services.AddZabServiceRegistration(
             static (_, instance) => (instance.Service, instance.Address) = ("orders", new Uri("http://127.0.0.1:1")));
@@ -164,11 +185,6 @@ public sealed class CleanStopTests : IDisposable
     }
 
     private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
-
-    private static AkkaConfigurationBuilder Quiet(AkkaConfigurationBuilder akka) =>
-        akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
-
-    private static string HoconString(string text) => System.Text.Json.JsonSerializer.Serialize(text);
 
     private sealed class Progress
     {

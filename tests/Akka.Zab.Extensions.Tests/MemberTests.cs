@@ -72,8 +72,7 @@ public sealed class MemberTests : IDisposable
         {
             options.StartTimeout = TimeSpan.FromMilliseconds(1);
             options.Configuration = ConfigurationFactory.ParseString($$"""
-                akka.loglevel = OFF
-                akka.stdout-loglevel = OFF
+                {{FixtureSettings.Member}}
                 akka.actor.provider = remote
                 akka.remote.dot-netty.tcp {
                   hostname = "127.0.0.1", port = {{port}}, maximum-frame-size = 4MiB
@@ -152,7 +151,7 @@ public sealed class MemberTests : IDisposable
     }
 
     private string Hocon => $$"""
-        akka.loglevel = WARNING
+        {{FixtureSettings.Member}}
         akka.zab { data-dir = "{{_folder.Escaped()}}/zab", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
         """;
 

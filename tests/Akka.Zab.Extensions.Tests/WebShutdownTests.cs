@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 using System.Threading.Channels;
 using Akka.Hosting;
 using Akka.Zab.Hosting;
@@ -251,10 +250,10 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
         if (setup.HasFlag(Setup.SecondLeader)) services.AddLeaderService<Idle>("/idle");
         if (!setup.HasFlag(Setup.BusFirst)) services.AddHostedService<Bus>();
         if (setup.HasFlag(Setup.Member))
-            services.AddZabMember($"akka.zab.data-dir = {JsonSerializer.Serialize(_data.FullName)}");
+            services.AddZabMember($"{FixtureSettings.Member}\nakka.zab.data-dir = \"{_data.FullName.Escaped()}\"");
         if (setup.HasFlag(Setup.AkkaHosting))
         {
-            services.AddAkka("orders", akka => akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend)
+            services.AddAkka("orders", akka => akka.AddHocon(FixtureSettings.Member, HoconAddMode.Prepend)
                 .WithZabMember(member => member.DataFolder = _data.FullName));
         }
     }

@@ -8,4 +8,15 @@ public static class FixtureSettings
     /// <c>sync-limit</c> such as the TestKit's switches the failover off.
     /// </summary>
     public const string SlowFailover = "akka.zab.failover-after = 20s";
+
+    /// <summary>
+    /// The base of every member that a test configures itself. Its warnings reach the test's results, and a busy
+    /// machine causes no election and cuts no stop short.
+    /// </summary>
+    public const string Member = $$"""
+        akka.loglevel = WARNING
+        {{SlowFailover}}
+        akka.zab { init-limit = 300, sync-limit = 300 }
+        akka.coordinated-shutdown.default-phase-timeout = 60s
+        """;
 }

@@ -15,7 +15,9 @@ public class SimulationTests
     private static readonly int First = Setting("RECIPE_SEED", 1);
     private static readonly int Seeds = Setting("RECIPE_SEEDS", 12);
     private static readonly int Seconds = Setting("RECIPE_SECONDS", 30);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+
+    // A run has virtual time, so this only ends one that hangs, however little CPU time it gets.
+    private static readonly TimeSpan HangTimeout = TimeSpan.FromMinutes(15);
 
     public static TheoryData<string> Scenarios => [.. Simulations.All.Keys];
 
@@ -58,7 +60,7 @@ public class SimulationTests
         Command.For(typeof(SimulationTests).Assembly, "simulate", scenario, $"{first}", $"{count}", $"{seconds}")
             // A single pool thread makes the order of continuations deterministic.
             .With("DOTNET_ThreadPool_ForceMinWorkerThreads", "1").With("DOTNET_ThreadPool_ForceMaxWorkerThreads", "1")
-            .RunAsync(Patience + (TimeSpan.FromSeconds(2) * count));
+            .RunAsync(HangTimeout + (TimeSpan.FromSeconds(2) * count));
 
     private static int Setting(string name, int otherwise) =>
         int.TryParse(

@@ -67,7 +67,7 @@ internal sealed class AdminServer : IAsyncDisposable
 
     /// <summary>The settings that a test does not override.</summary>
     public static Config ConfigOf(int id, string folder) => ConfigurationFactory.ParseString($$"""
-        akka.loglevel = WARNING
+        {{FixtureSettings.Member}}
         akka.zab {
           server-id = {{id}}, data-dir = "{{folder.Escaped()}}", tick-time = 500ms
           session-timeout { min = 10m, max = 1h }

@@ -68,7 +68,10 @@ public sealed class FromFilesTests : IAsyncLifetime
         // ZooKeeper has elected a leader after the last write, and its clients have seen the first zxid of that epoch.
         foreach (var name in (string[])["currentEpoch", "acceptedEpoch"]) File.WriteAllText(Path.Combine(_sample.Folder, "version-2", name), "7");
         var members = string.Join(", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
-        var file = _files.Write("zab.conf", $"akka.loglevel = OFF\nakka.zab {{ members = [{members}], reconfig = on, client-port.host = \"127.0.0.1\" }}");
+        var file = _files.Write("zab.conf", $$"""
+            {{FixtureSettings.Member}}
+            akka.zab { members = [{{members}}], reconfig = on, client-port.host = "127.0.0.1" }
+            """);
         ServerPlan[] plans = [.. Enumerable.Range(1, 3).Select(id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}"))];
 
         await ImportAsync(plans[0], earlier.Folder, _sample.Folder);
@@ -164,8 +167,14 @@ public sealed class FromFilesTests : IAsyncLifetime
 
     ServerPlan Plan(string file, int id, params string[] sets) => ServerPlan.Read(new ServerOptions(file, Data(id), sets, null, false));
 
-    ServerPlan Standalone(params string[] sets) =>
-        Plan(_files.Write("zab.conf", $"akka.loglevel = OFF\nakka.zab.client-port {{ host = \"127.0.0.1\", port = {_ports[0]} }}"), 1, sets);
+    ServerPlan Standalone(params string[] sets)
+    {
+        var file = _files.Write("zab.conf", $$"""
+            {{FixtureSettings.Member}}
+            akka.zab.client-port { host = "127.0.0.1", port = {{_ports[0]}} }
+            """);
+        return Plan(file, 1, sets);
+    }
 
     async Task StartAsync(params ServerPlan[] plans)
     {

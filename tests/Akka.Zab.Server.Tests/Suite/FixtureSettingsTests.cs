@@ -70,6 +70,7 @@ public sealed class FixtureSettingsTests : IDisposable
         yield return (nameof(AdminServer), library, AdminServer.ConfigOf(1, _files.Folder));
 
         var program = OfProgram(Member);
+        yield return (nameof(FixtureSettings), program, OfProgram($"{Member}\n{FixtureSettings.Member}"));
         await using (var server = await Port.InProcessServer.StartAsync(1, FreePorts.Of(1)))
             yield return (nameof(Port.InProcessServer), program, server.Plan.Config);
         await using (var processes = new ServerProcesses())

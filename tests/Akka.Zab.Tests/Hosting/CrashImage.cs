@@ -72,8 +72,7 @@ public class CrashImage : IAsyncLifetime
     /// <summary>The configuration of a single server.</summary>
     public static Config ConfigOf(string folder, string more = "") => ConfigurationFactory.ParseString(
         $$"""
-        akka.loglevel = OFF
-        akka.stdout-loglevel = OFF
+        {{FixtureSettings.Member}}
         akka.zab { data-dir = "{{folder.Escaped()}}", snapshot.every-transactions = 100, history-on-disk = 16KiB }
         {{more}}
         """).WithFallback(ConfigurationFactory.ParseString("akka.extensions = [\"Akka.Zab.ZabExtensionProvider, Akka.Zab\"]"));

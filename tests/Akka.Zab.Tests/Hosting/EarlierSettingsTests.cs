@@ -19,6 +19,7 @@ public sealed class EarlierSettingsTests : IDisposable
     {
         var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString(
             $$"""
+              {{FixtureSettings.Member}}
               {{KeptLog.Hocon}}
               akka.zab.data-dir = "{{_folder.Escaped()}}"
               akka.zab { tick-time = 200ms, session-timeout { min = 10m, max = 1h } }

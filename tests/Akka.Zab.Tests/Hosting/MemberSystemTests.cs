@@ -48,7 +48,7 @@ public sealed class MemberSystemTests : IDisposable
     public async Task A_listener_gets_the_counters_of_the_alerts_before_their_first_event()
     {
         using var system = ActorSystem.Create(
-            "zab", $"akka {{ loglevel = WARNING, zab.data-dir = \"{_folder.Escaped()}\" }}");
+            "zab", $"{FixtureSettings.Member}\nakka.zab.data-dir = \"{_folder.Escaped()}\"");
         var member = Zab.Get(system);
         await member.WhenServingAsync();
         var seen = new ConcurrentDictionary<string, long>();

@@ -133,7 +133,7 @@ public sealed class OneServerTests : IDisposable
 
     private ActorSystem Start(string more = "") => ActorSystem.Create("zab", ConfigurationFactory.ParseString(
         $$"""
-          akka.loglevel = WARNING
+          {{FixtureSettings.Member}}
           akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
           akka.zab { data-dir = "{{_folder.Escaped()}}", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
           {{more}}

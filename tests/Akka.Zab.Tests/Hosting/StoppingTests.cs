@@ -19,6 +19,7 @@ public sealed class StoppingTests : IDisposable
     {
         var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString(
             $$"""
+              {{FixtureSettings.Member}}
               {{KeptLog.Hocon}}
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
               akka.actor.provider = {{provider}}

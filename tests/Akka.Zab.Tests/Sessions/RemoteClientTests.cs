@@ -21,6 +21,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     private ZabClient _zab = null!;
 
     public RemoteClientTests() => _server = System("zab", $$"""
+        {{FixtureSettings.Member}}
         akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
         {{LossyTransport.Setting}}
         akka.zab { tick-time = 200ms, data-dir = "{{_folder.Escaped()}}", session-timeout.max = 10m }
