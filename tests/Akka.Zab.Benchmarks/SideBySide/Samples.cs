@@ -14,8 +14,7 @@ internal sealed class Samples(string? file)
     private readonly List<(string System, string Key, double Value, bool IsJitBusy)> all = [];
 
     /// <summary>The explanation of <see cref="Mark"/>.</summary>
-    public static string Legend { get; } = FormattableString.Invariant(
-        $"{Dagger} JIT compilers still used over {CompilerTime.BusyCores:p0} of a core in at least one turn.");
+    public const string Legend = $"{Dagger} One of the measurements ran while that system was still warming up.";
 
     /// <summary>The ZooKeeper releases that were measured.</summary>
     public SortedSet<string> Releases { get; } = new(StringComparer.Ordinal);
