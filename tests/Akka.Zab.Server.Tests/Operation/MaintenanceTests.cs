@@ -43,7 +43,7 @@ public sealed class MaintenanceTests : IDisposable
 
         await servers.CloseRootAsync();
         await UntilAsync($"{ServerCondition.RuntimeReplaced} on servers 1, 2 and 3", ["status", .. login]);
-        var canStop = $"$ZAB status --can-stop 1 --ca '{ca}' --cert '{admin}'";
+        var canStop = $"$ZAB status --can-stop 1 --ca \"{ca}\" --cert \"{admin}\"";
         await ZabProcess.RunScriptAsync(servers.Hosts, 0, CanStopLoop.Around(canStop));
         await SucceedsAsync(["lead", "--to", "2", .. login]);
         await servers.KillAsync(2);
