@@ -68,7 +68,7 @@ public sealed class ChartTests : IDisposable
         var (_, output) = await RunAsync(mode, [.. warm, "ZooKeeper\tget\t5\tjit-busy"]);
 
         Assert.Contains(marked, output, StringComparison.Ordinal);
-        Assert.Contains("† JIT compilers", output, StringComparison.Ordinal);
+        Assert.Contains("† One of the measurements", output, StringComparison.Ordinal);
         Assert.Equal(2, output.Count(character => character == '†'));
         Assert.DoesNotContain('†', (await RunAsync(mode, warm)).Output);
     }
