@@ -17,6 +17,12 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public Cluster.Cluster Node => Cluster.Cluster.Get(System);
 
+    /// <summary>
+    /// The actor that processes gossip, and the resolver's parent. Suspend it directly, because later gossip can
+    /// overtake the suspension of an ancestor.
+    /// </summary>
+    public IInternalActorRef ClusterDaemon => SystemActor("cluster", "core", "daemon");
+
     public string Log => string.Join('\n', log);
 
     public static async Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder> configure, int port = 0)
@@ -39,7 +45,7 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Timeout, intervalMs: 20);
 
-    public Task LogsAsync(string text) => UntilAsync(() => CountLines(text) > 0);
+    public Task LogsAsync(string text) => ExpectAsync(() => CountLines(text) > 0, $"\"{text}\" in the log");
 
     public int CountLines(string text) => log.Count(line => line.Contains(text, StringComparison.Ordinal));
 
@@ -47,13 +53,25 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
         (IInternalActorRef)((ExtendedActorSystem)System).SystemGuardian.GetChild(path);
 
     /// <summary>Waits until the cluster has this many nodes, all of them up.</summary>
-    public Task HasNodesAsync(int count) => UntilAsync(
-        () => Node.State.Members is var members && members.Count == count && members.All(member => member.Status == Cluster.MemberStatus.Up));
+    public Task HasNodesAsync(int count) => ExpectAsync(
+        () => Node.State.Members is var members && members.Count == count
+            && members.All(member => member.Status == Cluster.MemberStatus.Up),
+        $"{count} members that are up");
 
     public async ValueTask DisposeAsync()
     {
         await System.Terminate();
         host.Dispose();
+    }
+
+    /// <summary>Waits for a condition. The node prints no log, so a timeout reports it.</summary>
+    async Task ExpectAsync(Func<bool> condition, string expected)
+    {
+        var node = Node;
+        if (await Poll.HoldsAsync(() => Task.FromResult(condition()), Timeout, intervalMs: 20)) return;
+        throw new TimeoutException(
+            $"Expected {expected} within {Timeout}. {node.SelfAddress} {(node.IsTerminated ? "has stopped" : "runs")}, "
+            + $"and has the members {string.Join(", ", node.State.Members)}. Its log:\n{Log}");
     }
 
     sealed class Recorder(ConcurrentQueue<string> log) : UntypedActor

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Cluster;
 using Akka.Hosting;
 using Akka.Remote;
@@ -12,6 +13,9 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 public sealed class NodeFaultTests
 {
     const string Settings = $"akka.zab.system-name = orders\n{ServerOutageTests.Fast}";
+
+    /// <summary>For nodes that need not detect a failure. On a busy machine they would down the server.</summary>
+    const string NoAccusations = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h";
 
     readonly int _port = FreePorts.One();
 
@@ -55,8 +59,8 @@ public sealed class NodeFaultTests
     {
         var known = new KnownNodes();
         await using var server = await InProcessServer.StartAsync(1, [_port], Settings, known);
-        await using var healthy = await JoinAsync(_port);
-        await using var cutOff = await JoinAsync(_port);
+        await using var healthy = await JoinAsync(_port, accuses: true);
+        await using var cutOff = await JoinAsync(_port, accuses: true);
         await healthy.HasNodesAsync(3);
         await server.DisposeAsync();
         await healthy.HasNodesAsync(2);
@@ -81,11 +85,12 @@ public sealed class NodeFaultTests
         await using var removed = await JoinAsync(_port);
         await Task.WhenAll(healthy.HasNodesAsync(3), removed.HasNodesAsync(3));
 
-        removed.SystemActor("cluster").Suspend();
+        IInternalActorRef[] paused = [removed.ClusterDaemon, removed.SystemActor("cluster", "heartbeatReceiver")];
+        foreach (var actor in paused) actor.Suspend();
         healthy.Node.Down(removed.Node.SelfAddress);
 
         await removed.LogsAsync("This node downs itself");
-        removed.SystemActor("cluster").Resume();
+        foreach (var actor in paused) actor.Resume();
         await removed.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
         await healthy.HasNodesAsync(2);
     }
@@ -99,7 +104,7 @@ public sealed class NodeFaultTests
         await node.HasNodesAsync(2);
         Assert.False(MembershipActor.IsLeavingApplication(server.System));
 
-        node.SystemActor("cluster", "core").Suspend();
+        node.ClusterDaemon.Suspend();
         Cluster.Cluster.Get(server.System).Leave(server.Address);
         await HostedApplication.UntilAsync(() => MembershipActor.IsLeavingApplication(server.System));
 
@@ -108,7 +113,10 @@ public sealed class NodeFaultTests
         Assert.False(MembershipActor.IsLeavingApplication(server.System));
     }
 
-    static Task<HostedApplication> JoinAsync(int server, int port = 0) => HostedApplication.StartAsync(
-        akka => akka.AddHocon(ServerOutageTests.Fast, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{server}"),
-        port);
+    static Task<HostedApplication> JoinAsync(int server, int port = 0, bool accuses = false) =>
+        HostedApplication.StartAsync(
+            akka => akka
+                .AddHocon($"{ServerOutageTests.Fast}\n{(accuses ? "" : NoAccusations)}", HoconAddMode.Prepend)
+                .WithZabSeedNodes($"127.0.0.1:{server}"),
+            port);
 }
