@@ -129,7 +129,8 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
             quit
 
             """;
-        var zkCli = await runner.CommandAsync(ZkCli, "-server", ScenarioRunner.Hosts);
+        // A command that is queued during a failed connection attempt fails, and zkCli does not retry it.
+        var zkCli = await runner.CommandAsync(ZkCli, "-waitforconnection", "-server", ScenarioRunner.Hosts);
         var (exitCode, output) = await zkCli.RunAsync(_timeout, commands);
         Assert.Equal(0, exitCode);
         foreach (var expected in (string[])[
