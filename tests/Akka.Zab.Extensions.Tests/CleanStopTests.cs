@@ -140,7 +140,7 @@ public sealed class CleanStopTests : IDisposable
         }
         else
         {
-            services.AddZabMember($"{FixtureSettings.Member}\nakka.zab.data-dir = \"{data.Escaped()}\"");
+            services.AddZabMember(FixtureSettings.MemberIn(data));
         }
     }
 

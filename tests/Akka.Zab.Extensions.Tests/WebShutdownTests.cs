@@ -249,8 +249,7 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
         else services.AddLeaderService<Work>("/work");
         if (setup.HasFlag(Setup.SecondLeader)) services.AddLeaderService<Idle>("/idle");
         if (!setup.HasFlag(Setup.BusFirst)) services.AddHostedService<Bus>();
-        if (setup.HasFlag(Setup.Member))
-            services.AddZabMember($"{FixtureSettings.Member}\nakka.zab.data-dir = \"{_data.FullName.Escaped()}\"");
+        if (setup.HasFlag(Setup.Member)) services.AddZabMember(FixtureSettings.MemberIn(_data.FullName));
         if (setup.HasFlag(Setup.AkkaHosting))
         {
             services.AddAkka("orders", akka => akka.AddHocon(FixtureSettings.Member, HoconAddMode.Prepend)

@@ -19,4 +19,7 @@ public static class FixtureSettings
         akka.zab { init-limit = 300, sync-limit = 300 }
         akka.coordinated-shutdown.default-phase-timeout = 60s
         """;
+
+    /// <summary>The settings of <see cref="Member"/>, with a data folder.</summary>
+    public static string MemberIn(string folder) => $"{Member}\nakka.zab.data-dir = \"{folder.Escaped()}\"";
 }

@@ -63,16 +63,15 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
         var clientPort = HasClientPorts ? """client-port { host = "127.0.0.1", port = 0 }""" : "";
         return ConfigurationFactory.ParseString(
             $$"""
-              akka.loglevel = WARNING
+              {{FixtureSettings.MemberIn(DataOf(id))}}
               akka.actor.provider = remote
               akka.remote.retry-gate-closed-for = 100ms
               akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Ports[id - 1]}}, maximum-frame-size = {{Frame}} }
               akka.remote.dot-netty.tcp { {{Transport}} }
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
-              {{FixtureSettings.SlowFailover}}
               akka.zab {
-                server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{DataOf(id).Escaped()}}"
-                init-limit = 300, sync-limit = 300, session-timeout { min = 10m, max = 1h }
+                server-id = {{id}}, members = [{{members}}], tick-time = 200ms
+                session-timeout { min = 10m, max = 1h }
                 {{clientPort}}
                 {{own ?? settings}}
               }

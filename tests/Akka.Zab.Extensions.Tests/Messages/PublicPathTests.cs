@@ -100,7 +100,7 @@ public sealed class PublicPathTests : IAsyncLifetime
         var guard = adapter is null ? ""
             : $$"""akka.remote { adapters.zab-guard = "Akka.Zab.Remoting.{{adapter}},Akka.Zab", dot-netty.tcp.applied-adapters = [zab-guard] }""";
         _member = ActorSystem.Create("zab", ConfigurationFactory.ParseString(
-            $"{Remoting}\n{FixtureSettings.Member}\n{guard}\nakka.zab.data-dir = \"{_folder.Escaped()}/zab\""));
+            $"{Remoting}\n{FixtureSettings.MemberIn($"{_folder}/zab")}\n{guard}"));
         return Zab.Get(_member).WhenServingAsync().WaitAsync(OneServer.Patience);
     }
 }

@@ -130,8 +130,7 @@ public sealed class BackupFolderTests : IDisposable
     {
         Record(1, from: 2, to: 10);
         var data = Path.Combine(_root, "data");
-        var config = ConfigurationFactory.ParseString(
-            $"{FixtureSettings.Member}\nakka.zab.data-dir = \"{data.Escaped()}\"");
+        var config = ConfigurationFactory.ParseString(FixtureSettings.MemberIn(data));
         var file = Directory.GetFiles(Folder, "*.zab", SearchOption.AllDirectories).Single();
         var verified = await ZabBackups.VerifyFileAsync(file);
         Assert.Equal((ZxidOf(2), Start.AddMinutes(2), TreeAt(2).Count), (verified.Zxid, verified.Time, verified.Znodes));

@@ -47,8 +47,7 @@ public sealed class MemberSystemTests : IDisposable
     [Fact]
     public async Task A_listener_gets_the_counters_of_the_alerts_before_their_first_event()
     {
-        using var system = ActorSystem.Create(
-            "zab", $"{FixtureSettings.Member}\nakka.zab.data-dir = \"{_folder.Escaped()}\"");
+        using var system = ActorSystem.Create("zab", FixtureSettings.MemberIn(_folder));
         var member = Zab.Get(system);
         await member.WhenServingAsync();
         var seen = new ConcurrentDictionary<string, long>();
