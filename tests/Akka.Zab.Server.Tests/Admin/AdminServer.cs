@@ -12,8 +12,11 @@ namespace Akka.Zab.Server.Tests.Admin;
 /// <summary>A standalone member with its client port and HTTP port, in this process, with its own data folder.</summary>
 internal sealed class AdminServer : IAsyncDisposable
 {
+    // The metrics of all members in a process are told apart by their ids. Other tests use those outside this range.
+    const int FirstId = 20, LastId = 199;
+
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-    static int _lastId;
+    static int _started;
 
     readonly string _folder;
     readonly ActorSystem _system;
@@ -46,8 +49,7 @@ internal sealed class AdminServer : IAsyncDisposable
         string settings = "", bool hasPages = false, bool serves = true, Func<PortContext, IPages>? pages = null)
     {
         var folder = Directory.CreateTempSubdirectory("zab-admin-").FullName;
-        // The metrics of several members in one process are told apart by their ids.
-        var id = Interlocked.Increment(ref _lastId);
+        var id = FirstId + (Interlocked.Increment(ref _started) % (LastId - FirstId + 1));
         var metrics = new MetricsRegistry(id);
         var system = ActorSystem.Create(
             "zab", ConfigurationFactory.ParseString(settings).WithFallback(ConfigOf(id, folder)));
