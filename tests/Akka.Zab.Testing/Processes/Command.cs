@@ -114,11 +114,10 @@ public sealed record Command(params IReadOnlyList<string> Line)
         using var process = Start();
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEndAsync();
-        if (input is not null) await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
         try
         {
-            await Task.WhenAll(output, errors, process.WaitForExitAsync()).WaitAsync(timeout ?? Timeout.InfiniteTimeSpan);
+            await Task.WhenAll(WriteInputAsync(process, input), output, errors, process.WaitForExitAsync())
+                .WaitAsync(timeout ?? Timeout.InfiniteTimeSpan);
         }
         catch (TimeoutException e)
         {
@@ -126,5 +125,18 @@ public sealed record Command(params IReadOnlyList<string> Line)
             throw new TimeoutException($"'{this}' did not exit within {timeout}.", e);
         }
         return (process.ExitCode, await output, await errors);
+    }
+
+    private static async Task WriteInputAsync(Process process, string? input)
+    {
+        try
+        {
+            await using var writer = process.StandardInput;
+            await writer.WriteAsync(input);
+        }
+        catch (IOException)
+        {
+            // The process has exited without reading all of its input. Its exit code and output say why.
+        }
     }
 }
