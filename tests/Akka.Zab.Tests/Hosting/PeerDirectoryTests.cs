@@ -1,4 +1,3 @@
-using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
@@ -143,9 +142,6 @@ public sealed class PeerDirectoryTests : IDisposable
 
     private static Address AddressOf(int server) => new("akka.tcp", "zab", $"127.0.{server / 100}.1", server % 100);
 
-    private static int NumberOf(Address address) =>
-        (100 * IPAddress.Parse(address.Host!).GetAddressBytes()[2]) + address.Port!.Value;
-
     private static Ensemble Configuration(int[] servers) => new(
         [
             .. from server in servers
@@ -158,7 +154,8 @@ public sealed class PeerDirectoryTests : IDisposable
     [
         .. directory.Others.Values.Concat(directory.Elsewhere).Concat(Enumerable.Range(1, 4).Select(directory.Peer))
             .Select(peer => ((IActorRef)peer).Path.Address).Where(address => address.HasGlobalScope)
-            .Select(NumberOf).Distinct().Order(),
+            .Select(address => Enumerable.Range(0, 200).Single(server => AddressOf(server) == address))
+            .Distinct().Order(),
     ];
 
     private IActorRef PeerAt(int server) => _system.Provider.ResolveActorRef($"{AddressOf(server)}/user/peer");
