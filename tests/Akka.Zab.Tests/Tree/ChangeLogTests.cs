@@ -39,7 +39,7 @@ public class ChangeLogTests
                 }
 
                 var past = new List<PastEvent>();
-                Assert.True(log.TryRead(100, path, mode, past));
+                Assert.True(log.TryRead(100, path, mode, TreeAt(200), past));
                 Assert.Equal(told, past.Select(p => p.Event));
             }
         }
@@ -63,8 +63,8 @@ public class ChangeLogTests
     {
         var log = new ChangeLog(capacity: 12);
         log.Reset(10);
-        Assert.False(log.TryRead(9, "/", AddWatchMode.PersistentRecursive, []));
-        Assert.True(log.TryRead(10, "/", AddWatchMode.PersistentRecursive, []));
+        Assert.False(log.TryRead(9, "/", AddWatchMode.PersistentRecursive, TreeAt(30), []));
+        Assert.True(log.TryRead(10, "/", AddWatchMode.PersistentRecursive, TreeAt(30), []));
         for (var zxid = 11; zxid <= 30; zxid++)
         {
             var parts = Enumerable.Range(0, 5).Select(Txn (i) => new SetDataTxn($"/{i}", null, 1)).ToArray();
@@ -74,13 +74,13 @@ public class ChangeLogTests
         for (var since = 10; since <= 30; since++)
         {
             var past = new List<PastEvent>();
-            if (log.TryRead(since, "/", AddWatchMode.PersistentRecursive, past))
+            if (log.TryRead(since, "/", AddWatchMode.PersistentRecursive, TreeAt(30), past))
                 Assert.Equal((30 - since) * 5, past.Count);
             else
                 Assert.True(since < 30 - 12);
         }
 
-        Assert.True(log.TryRead(20, "/", AddWatchMode.PersistentRecursive, []));
+        Assert.True(log.TryRead(20, "/", AddWatchMode.PersistentRecursive, TreeAt(30), []));
     }
 
     [Fact]
@@ -90,11 +90,11 @@ public class ChangeLogTests
         Acl[] bobs = [new(Permissions.Read, "digest", "bob:x")];
         log.Add(Batch(1, new CreateTxn("/a", null, bobs, 0, 1)));
         log.Add(Batch(2, new DeleteTxn("/a")));
-        log.AddRemoved(2, new Dictionary<string, IReadOnlyList<Acl>> { ["/a"] = bobs });
+        log.AddRemoved(2, new Dictionary<string, FormerAcl> { ["/a"] = new(bobs, bobs) });
         log.Add(Batch(3, new CreateTxn("/a", null, Acl.Open, 0, 1)));
         var past = new List<PastEvent>();
-        Assert.True(log.TryRead(0, "/a", AddWatchMode.Persistent, past));
-        Assert.Equal([(true, bobs), (true, bobs), (false, null)], past.Select(p => (p.IsGone, (Acl[]?)p.Acl)));
+        Assert.True(log.TryRead(0, "/a", AddWatchMode.Persistent, TreeAt(3), past));
+        Assert.Equal([bobs, bobs, null], past.Select(p => (Acl[]?)p.Acl));
     }
 
     [Fact]
@@ -105,16 +105,18 @@ public class ChangeLogTests
         for (var zxid = 1; zxid <= 9; zxid++)
         {
             log.Add(Batch(zxid, new SetDataTxn("/a", new byte[1000], zxid)));
-            log.AddRemoved(zxid, new Dictionary<string, IReadOnlyList<Acl>> { ["/b"] = bobs });
+            log.AddRemoved(zxid, new Dictionary<string, FormerAcl> { ["/b"] = new(bobs, bobs) });
         }
 
         Assert.Equal(6, log.CompleteSince);
-        Assert.False(log.TryRead(5, "/a", AddWatchMode.Persistent, []));
-        Assert.True(log.TryRead(6, "/a", AddWatchMode.Persistent, []));
+        Assert.False(log.TryRead(5, "/a", AddWatchMode.Persistent, TreeAt(10), []));
+        Assert.True(log.TryRead(6, "/a", AddWatchMode.Persistent, TreeAt(10), []));
         log.Add(Batch(10, new SetDataTxn("/a", new byte[5000], 10)));
         Assert.Equal(10, log.CompleteSince);
-        Assert.True(log.TryRead(10, "/a", AddWatchMode.Persistent, []));
+        Assert.True(log.TryRead(10, "/a", AddWatchMode.Persistent, TreeAt(10), []));
     }
+
+    private static ZnodeTree TreeAt(long zxid) => new(ZnodeTree.Empty.State with { LastZxid = zxid });
 
     private static TxnBatch Batch(long zxid, Txn txn)
     {

@@ -63,7 +63,7 @@ public class CodecTests
         var batch = encoder.Finish();
         if (Record.Exception(() => TxnCodec.Decode(batch)) is InvalidDataException)
             return;
-        var edit = ZnodeTree.Empty.Edit(new Dictionary<string, IReadOnlyList<Acl>>(), []);
+        var edit = ZnodeTree.Empty.Edit([], []);
         var watches = new WatchTable();
         watches.Add(WatchKind.Recursive, "/", 1);
         foreach (var txn in TxnCodec.Decode(batch))

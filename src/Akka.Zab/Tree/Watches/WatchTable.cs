@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
@@ -90,49 +91,32 @@ internal sealed class WatchTable(long maxBytes = long.MaxValue)
     /// </summary>
     public void Fire(in LoggedTxn txn, List<FiredWatch> fired)
     {
-        if (index.Count != 0)
-            Fire(txn.Header.Zxid, txn.Body, fired);
+        if (index.Count == 0)
+            return;
+        var sink = new Firing(index, txn.Header.Zxid, fired);
+        WatchedChanges.Report(txn.Body, ref sink);
     }
 
-    private void Fire(long zxid, Txn body, List<FiredWatch> fired)
+    private readonly struct Firing(WatchIndex index, long zxid, List<FiredWatch> fired) : IChangeSink
     {
-        switch (body)
+        // Inlined, so that the constant event type removes the branches.
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void OnEvent(WatchEventType type, string path)
         {
-            case SetDataTxn set:
-                index.FireNode(WatchKind.Data, set.Path, WatchEventType.NodeDataChanged, zxid, fired);
-                break;
-            case ReconfigTxn:
-                index.FireNode(WatchKind.Data, PathRules.Config, WatchEventType.NodeDataChanged, zxid, fired);
-                break;
-            case CreateTxn create:
-                index.FireNode(WatchKind.Data, create.Path, WatchEventType.NodeCreated, zxid, fired);
-                FireParent(create.Path, zxid, fired);
-                break;
-            case DeleteTxn delete:
-                FireDelete(delete.Path, zxid, fired);
-                break;
-            case MultiTxn multi:
-                foreach (var part in multi.Parts)
-                    Fire(zxid, part, fired);
-                break;
-            case CloseSessionTxn close:
-                foreach (var path in close.Ephemerals)
-                    FireDelete(path, zxid, fired);
-                break;
+            var oneShot = type == WatchEventType.NodeDeleted ? WatchKind.Data | WatchKind.Children : WatchKind.Data;
+            index.FireNode(oneShot, path, type, zxid, fired);
+            if (type != WatchEventType.NodeDataChanged)
+                FireParent(path);
         }
-    }
 
-    private void FireDelete(string path, long zxid, List<FiredWatch> fired)
-    {
-        index.FireNode(WatchKind.Data | WatchKind.Children, path, WatchEventType.NodeDeleted, zxid, fired);
-        FireParent(path, zxid, fired);
-    }
+        public void OnAclSet(string path)
+        {
+        }
 
-    private void FireParent(string path, long zxid, List<FiredWatch> fired)
-    {
-        var parent = PathRules.ParentOf(path);
-        if (parent.IsEmpty)
-            parent = PathRules.Root;
-        index.FireChildren(parent, zxid, fired);
+        private void FireParent(string path)
+        {
+            var parent = PathRules.ParentOf(path);
+            index.FireChildren(parent.IsEmpty ? PathRules.Root : parent, zxid, fired);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
@@ -23,10 +24,10 @@ internal sealed partial class TreeEdit
     public long Footprint => state.Footprint;
 
     /// <summary>
-    /// Gets, if set, the ACLs of znodes that are deleted by their paths, but for open ones: who may be told of the
-    /// deletion depends on them.
+    /// Collects, if set, the ACLs that a transaction removes, by path. Deleting an open znode adds no entry. The owner
+    /// must clear it after each transaction.
     /// </summary>
-    public Dictionary<string, IReadOnlyList<Acl>>? RemovedAcls { get; init; }
+    public Dictionary<string, FormerAcl>? RemovedAcls { get; init; }
 
     public bool TryGetSession(long id, out SessionRecord session) => state.TryGetSession(id, out session);
 
@@ -285,6 +286,7 @@ internal sealed partial class TreeEdit
         ref var znode = ref FindForChange(path);
         if (Unsafe.IsNullRef(in znode))
             return DoneReply.Instance;
+        RemovedAcls?.TryAdd(set.Path, new FormerAcl(AclBeforeTxn(znode), null));
         var head = znode.Head.Unpack();
         head.AclVersion = set.AclVersion;
         var acl = AclRules.IsOpen(set.Acl) ? null : set.Acl;
@@ -351,7 +353,11 @@ internal sealed partial class TreeEdit
         if (Unsafe.IsNullRef(in znode) || znode.ChildCount != 0)
             return false;
         if (RemovedAcls is not null && znode.Acl is { } acl)
-            RemovedAcls[path] = acl;
+        {
+            ref var former = ref CollectionsMarshal.GetValueRefOrAddDefault(RemovedAcls, path, out var isKnown);
+            former = new FormerAcl(isKnown ? former.Before : AclBeforeTxn(znode), acl);
+        }
+
         var dataLength = znode.DataInPlace.Length;
         var owner = znode.Head.IsEphemeral ? znode.Head.Unpack().EphemeralOwner : 0;
         var mortal = znode.Head.HasLifetime;
@@ -377,6 +383,10 @@ internal sealed partial class TreeEdit
             RemoveEphemeral(owner, path);
         return true;
     }
+
+    // If this transaction has created the znode, any earlier one at its path was open, or is in RemovedAcls already.
+    private IReadOnlyList<Acl>? AclBeforeTxn(in Znode znode) =>
+        znode.Head.Unpack().CreatedZxid == state.LastZxid ? null : znode.Acl;
 
     private static long FootprintOf(in Znode znode, string path) =>
         Tree.Footprint.Of(znode) + (znode.Head.IsEphemeral || znode.Head.HasLifetime ? Tree.Footprint.OfIndexed(path) : 0);
