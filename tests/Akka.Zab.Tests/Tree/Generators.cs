@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 using FsCheck;
@@ -70,6 +71,76 @@ internal static class Generators
             (30, from request in Write from session in Session select (request, session)),
             (1, Gen.Elements(SessionIds).Select(session => ((WriteRequest)new CloseSession(), session))))
             .ArrayOf(size * 2)),
+        Shrunk);
+
+    // Fewer names than in LegalPath, because most extended writes need a znode that exists.
+    private static readonly Gen<string> CommonPath = Gen.Frequency(
+        (12, Gen.Elements("/a", "/a", "/a", "/b", "/a/a", "/a/b", "/a/b", "/a/b/\u00e9", "/ab")), (1, Path));
+
+    private static readonly Gen<int> Counter =
+        Gen.Elements(0, 7, SequenceCounter.WarningThreshold - 1, SequenceCounter.WarningThreshold, int.MaxValue);
+
+    // A transaction of Edits takes a millisecond, so the short TTLs expire within a run.
+    private static readonly Gen<WriteRequest> CommonCreate =
+        from path in CommonPath
+        from data in Data
+        from acl in Gen.Frequency((3, Acls), (1, Gen.Constant<IReadOnlyList<Acl>>([Acl.Open[0], Acl.ReadOnly[0]])))
+        from mode in Gen.Frequency(
+            (1, Gen.Constant(CreateMode.Persistent)),
+            (2, Gen.Elements([.. Enum.GetValues<CreateMode>(), CreateModes.SequentialContainer])))
+        from ttl in Gen.Elements(1L, 3, 60_000, (1L << 40) - 1)
+        select (WriteRequest)new Create(path, data, acl, mode) { TimeToLiveMs = mode.HasTimeToLive() ? ttl : 0 };
+
+    private static readonly Gen<WriteRequest> ExtendedOperation =
+        from path in Gen.Frequency((9, CommonPath), (1, Gen.Constant("/")))
+        from data in Data
+        from acl in Acls
+        from counter in Counter
+        from flag in Gen.Elements(false, true)
+        from operation in Gen.Frequency(
+            (1, CommonCreate),
+            (3, Gen.Elements<WriteRequest>(
+                new Delete(path), new SetData(path, data), new SetAcl(path, acl), new RaiseSequence(path, counter),
+                new RaiseVersion(path, counter, flag), new CheckAbsent(path), new CheckUnchanged(path, default, flag),
+                new CheckAccess(path, Permissions.Write), new CheckQuota(path, 1, counter))))
+        select operation;
+
+    // The steps that set a quota or change its limits. Quotas may be nested, and may cover their own znodes.
+    private static readonly Gen<WriteRequest[]> SetQuota =
+        from path in Gen.Elements("/a", "/a", "/a/b", "/b", PathRules.ZooKeeper, PathRules.Quota)
+        from text in Gen.Elements(
+            "count=2,bytes=10", "count=-1,bytes=-1=;countHardLimit=3", "count=9,bytes=9=;byteHardLimit=60", "nonsense")
+        let folder = PathRules.Quota + path
+        let limits = Encoding.UTF8.GetBytes(text)
+        select (WriteRequest[])
+        [
+            new Create(ZnodePath.Parent(folder), null, Acl.Open), new Create(folder, null, Acl.Open),
+            new SetData(folder + QuotaRules.LimitsName, limits),
+            new Create(folder + QuotaRules.LimitsName, limits, Acl.Open),
+            new Create(folder + QuotaRules.StatsName, null, Acl.Open),
+        ];
+
+    private static readonly Gen<WriteRequest> ExtendedWrite = Gen.Frequency(
+        (8, Write),
+        (12, CommonCreate),
+        (12, Gen.Choose(1, 3).SelectMany(n => ExtendedOperation.ListOf(n))
+            .Select(operations => (WriteRequest)new Multi([.. operations]))),
+        (3, CommonPath.Select(path => (WriteRequest)new Reap(path, MaxNeverUsedMs: 5))),
+        (2, CommonPath.Select(path => (WriteRequest)new DeleteTree(path))),
+        (1, Gen.Elements("/a", "/a/b", PathRules.ZooKeeper)
+            .Select(path => (WriteRequest)new DeleteTree(PathRules.Quota + path))),
+        (1, Gen.Elements<WriteRequest>(new CloseSession(), new OpenSession(Edits.Session, [1, 2, 3], 4000))));
+
+    /// <summary>
+    /// Like <see cref="Runs"/>, with what <see cref="TreeModel"/> lacks: valid TTLs, quotas, subtree deletes and
+    /// extended writes. A <see cref="CheckUnchanged"/> has no stat, which is known only during the run.
+    /// </summary>
+    public static readonly Arbitrary<(WriteRequest Request, long Session)[]> ExtendedRuns = Arb.From(
+        Gen.Sized(size => (
+                from requests in Gen.Frequency((15, ExtendedWrite.ArrayOf(1)), (1, SetQuota))
+                from session in Gen.Frequency((3, Gen.Constant(Edits.Session)), (1, Session))
+                select requests.Select(request => (request, session)))
+            .ArrayOf(size * 2).Select(steps => steps.SelectMany(step => step).ToArray())),
         Shrunk);
 
     private static readonly Gen<Txn> OddTxn = Gen.OneOf(
