@@ -22,6 +22,9 @@ internal sealed class OutagePolicy
     private int _users;
     private GivenUpSession? _givenUp;
 
+    /// <summary>True if <see cref="TakeGivenUp"/> has a session to return.</summary>
+    public bool HasGivenUp => Volatile.Read(ref _givenUp) is not null;
+
     /// <summary>Records that only the client's clock has ended the session.</summary>
     public void GiveUp(GivenUpSession session) => Volatile.Write(ref _givenUp, session);
 
