@@ -52,6 +52,8 @@ internal sealed class WatchedService(
 
         async Task FollowSessionAsync(ZabClient zab)
         {
+            // The new session's server may be behind the previous one's. A read-only server refuses the sync.
+            if (first.Task.IsCompleted) await zab.SyncAsync(stop).ConfigureAwait(false);
             await foreach (var instances in watch(zab).ConfigureAwait(false))
             {
                 policy.Reset();
