@@ -63,6 +63,9 @@ public sealed class RestoreTests(CrashImage image) : IClassFixture<CrashImage>, 
     [InlineData("", 1_500_000_000, 0, "would refuse a jump of 1500000000 epochs")]
     [InlineData("", 1, int.MaxValue, "so it can skip at most")]
     [InlineData("members = [{ id = 1, address = \"akka.tcp://zab@a:1\", role = observer }, { id = 2, address = \"akka.tcp://zab@a:2\" }]", 1, 0, "has no vote")]
+    [InlineData(
+        "members = [{ id = 1, address = \"a:1\", weight = 0 }, { id = 2, address = \"a:2\" }]", 1, 0,
+        "give it a weight in akka.zab.members on every server")]
     public async Task An_impossible_restore_changes_nothing(string settings, int epochs, int sequenceNumbers, string error)
     {
         var config = _ensemble.ConfigOf(1, settings.Replace("a:1", $"127.0.0.1:{_ensemble.Ports[0]}", StringComparison.Ordinal));
