@@ -81,7 +81,14 @@ internal sealed record SessionReattached(long At, int Client, long Session, int 
 internal sealed record ConnectionLost(long At, int Client, long Session) : ClientEvent(At, Client, Session);
 
 /// <summary>The client was told that its session has expired.</summary>
-internal sealed record SessionExpired(long At, int Client, long Session) : ClientEvent(At, Client, Session);
+internal sealed record SessionExpired(long At, int Client, long Session) : ClientEvent(At, Client, Session)
+{
+    /// <summary>
+    /// True if the server may have taken the session for a local one, which ends without a transaction. A read-only
+    /// server does so if it lacks the session's opening, which only a client without any reply can fail to notice.
+    /// </summary>
+    public bool MayBeLocal { get; init; }
+}
 
 /// <summary>The client has closed its session, and was told so.</summary>
 internal sealed record SessionClosed(long At, int Client, long Session) : ClientEvent(At, Client, Session);

@@ -68,7 +68,7 @@ internal sealed class SessionLifetimes
         check.CheckEnds();
         foreach (var happened in events)
         {
-            if (happened is SessionExpired expired
+            if (happened is SessionExpired { MayBeLocal: false } expired
                 && !(check.closed.TryGetValue(expired.Session, out var end) && end.At <= expired.At))
                 check.Violated(Told, expired.At, expired.Session, "its client was told, and it was open");
         }

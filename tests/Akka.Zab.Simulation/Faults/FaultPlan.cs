@@ -24,6 +24,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
     private readonly World world;
     private readonly int meanGapMs;
     private readonly bool[] resting;
+    private readonly MinorityOutage outage;
     private CrashPoint? armed;
     private Server? armedFor;
     private bool isOn;
@@ -35,6 +36,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
         this.world = world;
         this.meanGapMs = meanGapMs;
         resting = new bool[world.Servers.Length + 1];
+        outage = new MinorityOutage(world);
         world.OnReached = OnReached;
         world.MayFail = (server, reason) =>
         {
@@ -60,6 +62,9 @@ internal sealed partial class FaultPlan : IFaultSchedule
         armed = null;
         world.Repair();
     }
+
+    /// <summary>Runs a <see cref="MinorityOutage"/>, directly after <see cref="StopAll"/>.</summary>
+    public void LeaveMinorityDown() => outage.Complete();
 
     private void Next() => world.After(world.Chance.Next(1, meanGapMs * 2) * 1_000L, () =>
     {
@@ -348,14 +353,20 @@ internal sealed partial class FaultPlan : IFaultSchedule
         if (resting[server.Id])
             return;
         resting[server.Id] = true;
-        Later(world.Chance.Next(4) == 0 ? 5_000 : 500, () =>
+        world.After(Delay(world.Chance.Next(4) == 0 ? 5_000 : 500), () =>
         {
             resting[server.Id] = false;
-            if (!server.IsUp)
+            if (!server.IsUp && !outage.Faulty.Contains(server.Id))
                 server.Start();
         });
     }
 
-    // Whatever a fault is ended by happens also when the faults have stopped meanwhile, and does no harm then.
-    private void Later(int mostMs, Action action) => world.After(world.Chance.Next(1, mostMs) * 1_000L, action);
+    // The end of a fault is harmless after all faults have stopped, but it would end a minority's outage too.
+    private void Later(int mostMs, Action action) => world.After(Delay(mostMs), () =>
+    {
+        if (outage.Faulty.Count == 0)
+            action();
+    });
+
+    private long Delay(int mostMs) => world.Chance.Next(1, mostMs) * 1_000L;
 }

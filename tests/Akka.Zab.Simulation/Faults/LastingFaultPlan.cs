@@ -1,5 +1,6 @@
 using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Networks;
+using Akka.Zab.Simulation.Runs;
 using Akka.Zab.Simulation.Worlds;
 
 namespace Akka.Zab.Simulation.Faults;
@@ -84,6 +85,7 @@ internal sealed class LastingFaultPlan : IFaultSchedule
     {
         var server = HealthyVoter(leader);
         world.Coverage.Hit(Goal(kind, server.Leads));
+        CombinationGoals.Hit(world, CombinationGoals.LastingFault);
         monitor.Fails(server, $"{(server.Leads ? "leader" : "follower")} {server.Id} {kind.Name}", kind.IsSilent);
         kind.Inject(world, server);
     }

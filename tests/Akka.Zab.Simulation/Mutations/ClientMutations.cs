@@ -14,6 +14,22 @@ internal sealed class ReadAheadOfOwnWrite : Mutation
         : message;
 }
 
+/// <summary>A resumed watch starts one transaction too late.</summary>
+internal sealed class ReplaySkipsTransaction : Mutation
+{
+    public override string Name => "a replay skips a transaction";
+
+    public override string Invariant => "a resumed watch reports what a live one would have";
+
+    public override WorldOptions Change(WorldOptions options) => options with { HasPersistentWatches = true };
+
+    public override void Apply(World world) => world.AlterLocal = static (_, message) =>
+        message is SubmitReads submitted ? submitted with { Reads = [.. submitted.Reads.Select(Later)] } : message;
+
+    private static NumberedRead Later(NumberedRead read) => read.Operation is ResumeWatch resume
+        ? read with { Operation = resume with { SinceZxid = resume.SinceZxid + 1 } } : read;
+}
+
 /// <summary>An event goes out after the answer that shows what it is about.</summary>
 internal sealed class EventAfterRead : Mutation
 {

@@ -26,6 +26,7 @@ internal abstract class Mutation
         new DiffWithHole(),
         new ReadAheadOfOwnWrite(),
         new EventAfterRead(),
+        new ReplaySkipsTransaction(),
         .. HoldMutation.Kinds,
         .. RecoveryMutation.Kinds,
         .. FailoverMutation.Kinds,

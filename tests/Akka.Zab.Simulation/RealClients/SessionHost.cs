@@ -156,13 +156,16 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         if (attempt is not var (asked, request) || asked != link)
             return;
         (attempt, Link, Session) = (null, link, connected.SessionId);
-        if (lastConnection is { } previous)
+        if (connected.ReadOnly)
+            world.Coverage.Hit(Runs.CombinationGoals.RealClientReadOnly);
+        // Only a global session is fenced by the leader.
+        if (lastConnection is { } previous && !world.Options.HasLocalSessions && !connected.ReadOnly)
             world.Safety.Writes.Supersede(Session, previous);
         lastConnection = link.Number;
         world.Trace.Add(TraceKind.Client, Id, link.Server.Id, $"has session {Session:x}");
         Outcomes.Attached(connected, link.Server.Taps.SnapshotZxid);
         machine.OnGranted(
-            new SessionGrant(Session, connected.Secret, connected.TimeoutMs, IsReadOnly: false, request.LastZxidSeen)
+            new SessionGrant(Session, connected.Secret, connected.TimeoutMs, connected.ReadOnly, request.LastZxidSeen)
             {
                 AskedAt = askedAt,
                 Tracking = connected.Tracking,

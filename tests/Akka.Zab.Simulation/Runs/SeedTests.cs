@@ -14,26 +14,19 @@ public class SeedTests(ITestOutputHelper output)
     [Fact]
     public void The_first_seeds_run_clean()
     {
-        var seeds = Seeds.RunAll(Enumerable.Range(1, 3));
+        var seeds = Seeds.RunAll([1, 2, 3, Combinations.Offset + 1]);
 
         Assert.True(seeds.Failures.Count == 0, seeds.Report());
     }
 
     [Fact]
     [Trait("Tier", "System")]
-    public void A_fixed_set_of_seeds_runs_clean_and_comes_across_everything_that_matters()
-    {
-        var count = Seeds.Setting("SIMULATION_SEEDS", Fixed);
-        var seeds = Seeds.RunAll(Enumerable.Range(Seeds.Setting("SIMULATION_FIRST", 1), count));
+    public void A_fixed_set_of_seeds_runs_clean_and_comes_across_everything_that_matters() =>
+        RunSet(0, CoverageGoals.All);
 
-        output.WriteLine(seeds.Speed());
-        output.WriteLine(seeds.Counts());
-        Assert.True(seeds.Failures.Count == 0, seeds.Report());
-        if (count < Fixed)
-            return;
-        var missing = CoverageGoals.All.Where(what => !seeds.Hits.ContainsKey(what)).ToArray();
-        Assert.True(missing.Length == 0, $"Never come across: {string.Join("; ", missing)}");
-    }
+    [Fact]
+    [Trait("Tier", "System")]
+    public void Combined_options_run_clean_and_reach_their_goals() => RunSet(Combinations.Offset, CombinationGoals.All);
 
     [Fact]
     [Trait("Tier", "System")]
@@ -89,6 +82,20 @@ public class SeedTests(ITestOutputHelper output)
         {
             File.WriteAllText(file, run.World.Trace.ToString());
         }
+    }
+
+    private void RunSet(int offset, IEnumerable<string> goals)
+    {
+        var count = Seeds.Setting("SIMULATION_SEEDS", Fixed);
+        var seeds = Seeds.RunAll(Enumerable.Range(offset + Seeds.Setting("SIMULATION_FIRST", 1), count));
+
+        output.WriteLine(seeds.Speed());
+        output.WriteLine(seeds.Counts());
+        Assert.True(seeds.Failures.Count == 0, seeds.Report());
+        if (count < Fixed)
+            return;
+        var missing = goals.Where(what => !seeds.Hits.ContainsKey(what)).ToArray();
+        Assert.True(missing.Length == 0, $"Never come across: {string.Join("; ", missing)}");
     }
 
     private static string TextOf(int seed)

@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Checking;
 using Akka.Zab.Simulation.Machines;
+using Akka.Zab.Simulation.Runs;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Worlds;
@@ -30,9 +31,14 @@ internal sealed class CommitRecorder(World world)
             var config = Encoding.UTF8.GetString(change.Config);
             world.Trace.Add(TraceKind.Fault, 0, 0, "the ensemble is " + config.ReplaceLineEndings(" "));
             world.Coverage.Hit("the ensemble is changed");
+            // The first configuration only records the settings.
+            if (world.Ensembles.Count > 1)
+                CombinationGoals.Hit(world, CombinationGoals.Reconfiguration);
             world.Ensembles.Add((batch.LastZxid, world.Ensemble));
         }
 
+        if (world.Options.IsCombined)
+            world.Coverage.Hit(CombinationGoals.Commit(world.Ensemble.Quorum.Voters.Count));
         if (world.Safety.OvertakenLeader(server, batch) is not null)
             world.Coverage.Hit($"early commit with {QuorumKind(world.Options)}");
         if (Zxid.Counter(batch.LastZxid) == world.Options.Peers.LastCounter)

@@ -4,6 +4,7 @@ using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Invariants;
 using Akka.Zab.Simulation.Networks;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Worlds;
 
@@ -142,6 +143,9 @@ internal sealed class World : IDisposable
         Weight = id <= Options.Weights.Length ? Options.Weights[id - 1] : 1,
         Group = id <= Options.Groups.Length ? Options.Groups[id - 1] : 0,
     };
+
+    /// <summary>The configuration that a reconfiguration replaces.</summary>
+    public Ensemble EnsembleBefore(TxnBatch change) => Ensembles.Last(one => one.Zxid < change.FirstZxid).Ensemble;
 
     public void StartAll()
     {
