@@ -112,6 +112,30 @@ public sealed class BackupCommandTests : IDisposable
         Assert.Equal((Target, "new"), (new FileInfo(link).LinkTarget, File.ReadAllText(Target)));
     }
 
+    [Fact]
+    public void A_relative_link_in_a_linked_folder_leads_to_its_real_target()
+    {
+        var links = Directory.CreateDirectory(Path.Combine(Backups, "links")).FullName;
+        File.CreateSymbolicLink(Path.Combine(links, "latest"), Path.GetRelativePath(links, Target));
+        var linked = Directory.CreateSymbolicLink(Path.Combine(_folder, "linked"), links).FullName;
+
+        using (var target = new BackupTarget(Path.Combine(linked, "latest")))
+        {
+            target.Temporary.Write("new"u8);
+            target.Commit();
+        }
+
+        Assert.Equal("new", File.ReadAllText(Target));
+    }
+
+    [Fact]
+    public void A_loop_of_links_is_refused()
+    {
+        var link = File.CreateSymbolicLink(Path.Combine(_folder, "link"), "link").FullName;
+
+        Assert.Contains("loop", Assert.Throws<RefusedException>(() => new BackupTarget(link)).Message);
+    }
+
     [ToolFact(Costs.SystemCalls.Strace)]
     public async Task The_file_is_synced_before_it_is_renamed_and_its_folder_afterwards()
     {

@@ -20,7 +20,9 @@ internal sealed class BackupTarget : IDisposable
             throw new RefusedException($"{path} is a folder. Give the path of a file, such as {Path.Combine(path, example)}.");
         var file = new FileInfo(path);
         // A symbolic link stays, and the file that it points to is replaced.
-        _path = file.LinkTarget is null ? file.FullName : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
+        _path = file.LinkTarget is null ? file.FullName : RealPath.Of(path);
+        if (new FileInfo(_path).LinkTarget is not null)
+            throw new RefusedException($"{path} is a loop of symbolic links. Give the path of a regular file.");
         if (Path.GetDirectoryName(file.FullName) == "/dev" || Path.GetDirectoryName(_path) == "/dev")
             throw new RefusedException($"{path} is a device. Give the path of a regular file.");
         if (SpecialKind(file.FullName) is { } kind)
