@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.History;
@@ -193,6 +194,19 @@ public sealed class StoppedServerTests : IDisposable
         using var source = StoredSource.Open(Data);
         Assert.True(source.LatestTree()!.TryGet("/", out var root));
         Assert.InRange(Client.Restoring.Counters.SequenceOf(root.Stat), 71, 72);
+    }
+
+    [Theory]
+    [InlineData("begin --yes --sequence-jump 70", Both, true), InlineData("begin --yes", Both, false)]
+    [InlineData("begin --yes --sequence-jump 70", "", false)]
+    public async Task Begin_warns_that_another_server_can_lose_its_jump(string command, string settings, bool warns)
+    {
+        await StoreAsync();
+
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync(Line(command, settings));
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Equal(warns, Regex.IsMatch(output, "warning: .*jump.*latest data.*away.*rejoin"));
     }
 
     [Fact]
