@@ -62,17 +62,10 @@ public sealed class FromFilesTests : IAsyncLifetime
     [Fact]
     public async Task Servers_with_the_latest_history_an_earlier_one_and_none_all_get_the_latest()
     {
-        using var earlier = new ZooKeeperSample("plain");
-        File.Delete(Path.Combine(earlier.Folder, "version-2", "snapshot.1608"));
-        File.Delete(Path.Combine(earlier.Folder, "version-2", "log.160e"));
+        using var earlier = EarlierSample();
         // ZooKeeper has elected a leader after the last write, and its clients have seen the first zxid of that epoch.
         foreach (var name in (string[])["currentEpoch", "acceptedEpoch"]) File.WriteAllText(Path.Combine(_sample.Folder, "version-2", name), "7");
-        var members = string.Join(", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
-        var file = _files.Write("zab.conf", $$"""
-            {{FixtureSettings.Member}}
-            akka.zab { members = [{{members}}], reconfig = on, client-port.host = "127.0.0.1" }
-            """);
-        ServerPlan[] plans = [.. Enumerable.Range(1, 3).Select(id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}"))];
+        var plans = ThreePlans();
 
         await ImportAsync(plans[0], earlier.Folder, _sample.Folder);
         await ImportAsync(plans[1], earlier.Folder);
@@ -85,6 +78,35 @@ public sealed class FromFilesTests : IAsyncLifetime
             Assert.NotNull(await client.GetAsync("/quartz-app/ttl/late"));
             Assert.Contains($"server.3=127.0.0.1:{_ports[5]}", await client.GetAsync("/zookeeper/config"));
         }
+    }
+
+    [Fact]
+    public async Task A_late_server_with_a_longer_log_gives_the_advice_of_the_migration()
+    {
+        using var earlier = EarlierSample();
+        var plans = ThreePlans();
+        foreach (var plan in plans) await ImportAsync(plan, plan == plans[2] ? _sample.Folder : earlier.Folder);
+        await StartAsync(plans[..2]);
+
+        _servers.Add(await ServerSystem.StartAsync(plans[2], ClusterPlan.Of(plans[2]), new KnownNodes()));
+        var error = await Assert.ThrowsAsync<RefusedException>(() => _servers[2].EndAsync().WaitAsync(_timeout));
+
+        Assert.Contains("has not served since its import", error.Message);
+        Assert.Contains($"move the folder {Data(3)} away", error.Message);
+        Assert.DoesNotContain("zab begin", error.Message);
+    }
+
+    [Fact]
+    public async Task The_next_steps_start_the_highest_zxid_first()
+    {
+        _ = ThreePlans();
+
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync(
+            "migrate", "from-files", _sample.Folder, "--config", _files.PathOf("zab.conf"), "--data", Data(1),
+            "--set", "akka.zab.server-id=1");
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Matches("highest zxid first.*0x1660", output);
     }
 
     [Fact]
@@ -146,6 +168,14 @@ public sealed class FromFilesTests : IAsyncLifetime
         Assert.Contains("gone, does not exist", Assert.Throws<RefusedException>(() => SourceOptions.Resolve([zooCfg], [])).Message);
     }
 
+    static ZooKeeperSample EarlierSample()
+    {
+        var earlier = new ZooKeeperSample("plain");
+        File.Delete(Path.Combine(earlier.Folder, "version-2", "snapshot.1608"));
+        File.Delete(Path.Combine(earlier.Folder, "version-2", "log.160e"));
+        return earlier;
+    }
+
     static string[] Contents(string folder) =>
         [.. Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories).Order().Select(path => $"{path} {File.GetLastWriteTimeUtc(path):O}")];
 
@@ -166,6 +196,16 @@ public sealed class FromFilesTests : IAsyncLifetime
     string Data(int id) => Path.Combine(_files.Folder, $"data-{id}");
 
     ServerPlan Plan(string file, int id, params string[] sets) => ServerPlan.Read(new ServerOptions(file, Data(id), sets, null, false));
+
+    ServerPlan[] ThreePlans()
+    {
+        var members = string.Join(", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
+        var file = _files.Write("zab.conf", $$"""
+            {{FixtureSettings.Member}}
+            akka.zab { members = [{{members}}], reconfig = on, client-port.host = "127.0.0.1" }
+            """);
+        return [.. Enumerable.Range(1, 3).Select(id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}"))];
+    }
 
     ServerPlan Standalone(params string[] sets)
     {

@@ -87,7 +87,11 @@ internal sealed class FromFilesCommand
                 + "replaces. The same SOURCE is enough only if it is a standalone server, or a majority. "
                 + "The ensemble starts once a majority has imported data, and takes their latest transaction log.";
         }
-        yield return $"Start {(others.Length > 0 ? "each" : "the")} server with 'zab server' and the same --config, --data and --set.";
+        yield return $"Start {(others.Length > 0 ? "each" : "the")} server with 'zab server' and the same --config, "
+            + "--data and --set."
+            + (others.Length == 0 ? ""
+                : $" Start the one with the highest zxid first, and the others once it runs. "
+                    + $"This one has {Zxid.Text(data.Tree.LastZxid)}.");
         if (data.Tree.SessionCount > 0)
         {
             yield return "Clients that reconnect in time keep their sessions. These sessions keep ZooKeeper's passwords, which can be guessed "

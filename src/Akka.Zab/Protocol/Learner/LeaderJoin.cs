@@ -161,7 +161,11 @@ internal sealed class LeaderJoin(
     private void SendAckEpoch(ZnodeTree committed)
     {
         Phase = JoinPhase.CatchingUp;
-        sync = new IncomingSync(history.Log, committed, partial, link.Leader) { IsRestored = history.AwaitsRecovery };
+        sync = new IncomingSync(history.Log, committed, partial, link.Leader)
+        {
+            IsRestored = history.AwaitsRecovery,
+            IsFreshImport = history.IsFreshImport,
+        };
         link.Send(new AckEpoch(
             link.Id, link.Next(), history.CurrentEpoch, history.LastZxid, history.PromisedTo == link.Leader,
             partial.Zxid, partial.Count)

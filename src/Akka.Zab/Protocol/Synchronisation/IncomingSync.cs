@@ -20,6 +20,9 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     /// <summary>True if the learner's sequence counters may have been raised offline.</summary>
     public bool IsRestored { get; init; }
 
+    /// <inheritdoc cref="PeerHistory.IsFreshImport"/>
+    public bool IsFreshImport { get; init; }
+
     /// <summary>True once DIFF, TRUNC or SNAP has said where the batches start.</summary>
     public bool HasBase { get; private set; }
 
@@ -99,8 +102,11 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
             throw Conflict($"the leader lacks the transactions after {Zxid.Text(KeepUpTo)}");
     }
 
-    private HistoryConflictException Conflict(string evidence) =>
-        HistoryConflictException.With(leader, committed.LastZxid, evidence);
+    private HistoryConflictException Conflict(string evidence)
+    {
+        var conflict = HistoryConflictException.With(leader, committed.LastZxid, evidence);
+        return IsFreshImport ? new ImportConflictException(conflict.Message) : conflict;
+    }
 
     private void Begin(long zxid)
     {
