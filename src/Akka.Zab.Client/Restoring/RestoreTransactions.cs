@@ -69,8 +69,12 @@ internal static class RestoreTransactions
             if (to.IsExtended)
             {
                 if (finishes(write)) open.Push((write.Path, operations));
-                if (write.Current is null && plannedAt is { } zxid && parent != above.Path && parent != guarded)
+                // The parent of a chroot is out of the client's reach.
+                if (write is { Current: null, Path: not "/" } && plannedAt is { } zxid && parent != above.Path
+                    && parent != guarded)
+                {
                     yield return new([new CheckAccess(guarded = parent, Permissions.Create, zxid)]);
+                }
             }
             foreach (var group in Shrinks(write) ? [] : Groups(operations, operations.Content)) yield return group;
         }

@@ -31,6 +31,14 @@ internal sealed class UndoApplier(
                 progress?.Report(_applied);
             }
         }
+        catch (ZabException e) when (e is { Error: ZabError.NoNode, Path: "/" } && _applied == 0
+            && plan.Steps is [{ Path: "/", Current: null }, ..])
+        {
+            throw Failure(
+                ZabError.NoNode, "/",
+                $"The parent of the chroot {client.ChrootPath} is missing too, so the undo needs a client "
+                + "without the chroot.", e);
+        }
         catch (ZabException e) when (e is { Path: { } path }
             && e.Error is ZabError.BadVersion or ZabError.NodeExists or ZabError.NoNode or ZabError.NotEmpty)
         {

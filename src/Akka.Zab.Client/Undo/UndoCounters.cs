@@ -11,7 +11,8 @@ internal static class UndoCounters
         var to = input.Destination;
         var byPath = steps.ToDictionary(static step => step.Path);
         var created = steps.Where(static step => step.Actions.HasFlag(UndoActions.Create)).ToList();
-        var newChildren = created.CountBy(static step => ZnodePath.Parent(step.Path)).ToDictionary();
+        var newChildren = created.Where(static step => step.Path != "/")
+            .CountBy(static step => ZnodePath.Parent(step.Path)).ToDictionary();
         foreach (var (path, kind, then, now) in input.Ancestors.Concat(input.Differences))
         {
             var step = byPath.GetValueOrDefault(path) ?? new UndoStep(path, UndoActions.None, now, then);

@@ -57,7 +57,7 @@ internal sealed class UndoPlanner
     {
         var writes = steps.Select(static step =>
             new ZnodeWrite(step.Path, step.Actions, step.Current, step.Restored) { Counters = step.Counters });
-        var needs = writes.AggregateBy(
+        var needs = writes.Where(static write => write.Path != "/").AggregateBy(
                 static write => ZnodePath.Parent(write.Path), Permissions.None, static (all, one) => all | one.OnParent)
             .ToDictionary();
         return [.. writes.Select(write => write with { ForChildren = needs.GetValueOrDefault(write.Path) })];
