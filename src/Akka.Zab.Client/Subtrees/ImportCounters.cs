@@ -42,6 +42,8 @@ internal sealed class ImportCounters
                     cancellationToken)
                 .ConfigureAwait(false);
             if (hidden is not null) Warn(hidden, Hidden);
+            // A paused history lacks the latest deletions, as one with a gap does.
+            await client.GetPresentAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (ZabException e) when (e is HistoryUnavailableException or NoAuthException or ThrottledException)
         {

@@ -17,7 +17,7 @@ public static class UndoExtensions
     /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">Cancels the planning.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
-    /// <exception cref="HistoryUnavailableException">The server's history does not have the point.</exception>
+    /// <exception cref="HistoryUnavailableException">The server's history lacks the point or the present.</exception>
     /// <exception cref="NoNodeException">The znode exists neither then nor now.</exception>
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public static async Task<UndoPlan> PlanUndoAsync(

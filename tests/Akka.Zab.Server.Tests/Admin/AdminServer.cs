@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Archive;
 using Akka.Zab.Pages.Site;
 using Akka.Zab.ZooKeeper;
 
@@ -80,6 +81,16 @@ internal sealed class AdminServer : IAsyncDisposable
 
     /// <summary>Creates a client with its own handler, such as one with a certificate.</summary>
     public HttpClient Client(HttpMessageHandler handler) => new(handler) { BaseAddress = Address, Timeout = _timeout };
+
+    /// <summary>Pauses the history after what it has now, as a nearly full disk does.</summary>
+    public async Task PauseHistoryAsync()
+    {
+        var member = Zab.Get(_system);
+        await member.Archive!.FlushAsync(default).WaitAsync(_timeout);
+        // No setting replaces the measurement of free space.
+        typeof(ArchiveSettings).GetProperty(nameof(ArchiveSettings.FreeBytes))!
+            .SetValue(member.Archives.Workers[0].Settings, static (string _) => ArchiveSpace.ReservedBytes - 1);
+    }
 
     /// <summary>Sends a GET with these headers.</summary>
     public async Task<(HttpStatusCode Status, string Text)> AskAsync(

@@ -87,6 +87,24 @@ public sealed partial class ConsoleTests
     }
 
     [ToolFact]
+    public async Task A_paused_history_is_not_compared_as_the_present()
+    {
+        await using var server = await AdminServer.StartAsync(hasPages: true);
+        await using var zab = await Client.ZabClient.ConnectAsync(server.Clients);
+        var then = (await zab.CreateAsync("/port", [1])).Stat.CreatedZxid;
+        await server.PauseHistoryAsync();
+        await zab.SetDataAsync("/port", [2]);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser =
+            await playwright.Chromium.LaunchAsync(new() { ExecutablePath = FindBrowser(), Args = ["--no-sandbox"] });
+        var page = await browser.NewPageAsync();
+
+        await page.GotoAsync($"{server.Address}history?since=0x{then:x}");
+
+        await Expect(page.Locator("#problem")).ToContainTextAsync("history ends at", new() { Timeout = 30_000 });
+    }
+
+    [ToolFact]
     public async Task A_new_server_gets_a_client_address_where_the_others_publish_theirs()
     {
         var (chromium, port) = (FindBrowser(), FreePorts.InARow(4));

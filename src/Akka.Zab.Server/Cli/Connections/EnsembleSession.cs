@@ -47,9 +47,10 @@ internal sealed class EnsembleSession
     /// <param name="timeout">The action's timeout, after connecting; by default 15 seconds.</param>
     /// <param name="options">The client's timeouts, if they are not the defaults.</param>
     /// <param name="only">One server to use, in place of those of the command line.</param>
+    /// <param name="prefersHistory">True to choose a server whose history is current, without needing one.</param>
     public async Task<int> RunAsync(
         ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? timeout = null,
-        ZabClientOptions? options = null, string? only = null)
+        ZabClientOptions? options = null, string? only = null, bool prefersHistory = false)
     {
         var servers = only ?? Servers(parsed);
         var tls = _connection.Tls(parsed);
@@ -64,12 +65,16 @@ internal sealed class EnsembleSession
         };
         try
         {
-            var hasPoint = parsed.CommandResult.Children.Any(static given => given is OptionResult { Option: Option<HistoryPoint?>, Implicit: false });
-            if (ReadsHistory || hasPoint)
+            var point = parsed.CommandResult.Children.OfType<OptionResult>()
+                .FirstOrDefault(static given => given is { Option: Option<HistoryPoint?>, Implicit: false });
+            var hasPoint = point is not null;
+            if (ReadsHistory || hasPoint || prefersHistory)
             {
                 options = options with { Shuffle = false };
                 servers = await HistoryServer.SortAsync(
-                    servers, (server, limit) => ZabClient.ConnectAsync(server, options, limit), HistoryServer.DefaultTimeout, stop);
+                    servers, (server, limit) => ZabClient.ConnectAsync(server, options, limit),
+                    HistoryServer.DefaultTimeout, stop,
+                    ReadsHistory ? null : point?.GetValueOrDefault<HistoryPoint?>());
             }
             await using var client = await SessionConnector.ConnectAsync(servers, options, tls, stop);
             // A chroot that is missing now may have existed in the past.
@@ -84,6 +89,10 @@ internal sealed class EnsembleSession
         catch (ZabException e) when (e.Error == ZabError.SessionClosedRequireAuth)
         {
             throw new RefusedException($"{ErrorDetails.LoginRequired} Log in with --auth, --sasl or --cert.");
+        }
+        catch (HistoryUnavailableException e) when (ReadsHistory && e.Reason == HistoryUnavailableReason.Unreadable)
+        {
+            throw new RefusedException($"{e.Message} {HistoryServer.PausedAdvice}");
         }
         catch (ZabException e)
         {
