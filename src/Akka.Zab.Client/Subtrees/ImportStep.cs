@@ -62,6 +62,11 @@ internal readonly record struct ImportDecision(
     /// <summary>True if the destination decides the ACL, and not the export.</summary>
     public bool IgnoresAcl { get; init; }
 
+    /// <summary>True if it sets the data, and keeps an ACL that matches the export's only by its user names.</summary>
+    public bool WritesUnderMaskedAcl =>
+        !IgnoresAcl && Action != ImportAction.Conflict && Writes == UndoActions.SetData
+        && Current?.Acl.Any(ImportAcls.IsMasked) == true;
+
     /// <summary>Decides about a znode that exists.</summary>
     /// <param name="source">The exported znode.</param>
     /// <param name="data">The current data; null if the client may not read it.</param>

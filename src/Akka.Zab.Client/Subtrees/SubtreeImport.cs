@@ -11,6 +11,8 @@ public sealed class SubtreeImport
     private readonly ImportDecision[] _decisions;
     private readonly Stack<ImportStep> _ancestors = new();
     private readonly ImportCounters _counters = new();
+    private readonly ImportTypes _types = new();
+    private readonly RepeatedWarning _masked = new();
     private readonly Destination _destination;
     private readonly ImportOptions _options;
     private readonly ImportAclPolicy _acls;
@@ -26,8 +28,12 @@ public sealed class SubtreeImport
             client.DefaultAcl, client.ChrootPath is not null);
     }
 
-    /// <summary>Sentences for people about the sequence counters that the import cannot restore.</summary>
-    public IEnumerable<string> Warnings => _counters.Warnings;
+    /// <summary>
+    /// Sentences for people about sequence counters that the import cannot restore, existing znodes of another type
+    /// than the export's, and values that it writes under masked digests.
+    /// </summary>
+    /// <remarks>Types are compared only as far as the server's history shows them.</remarks>
+    public IEnumerable<string> Warnings => _counters.Warnings.Concat(_types.Warnings).Concat(_masked.Sentences);
 
     /// <summary>One step for each missing ancestor of the destination and for each exported znode, parents first.</summary>
     /// <remarks>Each enumeration reads the export again.</remarks>
@@ -197,6 +203,11 @@ public sealed class SubtreeImport
         if (!_destination.IsExtended) return;
         var paths = Steps.Select(static step => step.Path);
         await _counters.ReadAsync(_client, paths.First(), paths, cancellationToken).ConfigureAwait(false);
+        if (_ancestors.Count > 0) return;
+        var depth = _export.Znodes.Max(static znode => Depth(znode.Path)) - Depth(_export.Root);
+        await _types.ReadAsync(_client, _root, depth, cancellationToken).ConfigureAwait(false);
+
+        static int Depth(string path) => path == "/" ? 0 : path.AsSpan().Count('/');
     }
 
     private string PathOf(ExportedZnode znode) => ZnodePath.Move(znode.Path, _export.Root, _root);
@@ -228,6 +239,14 @@ public sealed class SubtreeImport
             var decision = await comparing.ConfigureAwait(false);
             var step = new ImportStep(PathOf(znode), znode, decision with { IgnoresAcl = ignoresAcl });
             _acls.Add(step, isRoot: count == 0);
+            _types.Add(step);
+            if (step.Decision.WritesUnderMaskedAcl)
+            {
+                _masked.Add(
+                    $"{step.Path} gets a new value, but its digests are masked, so they are neither compared nor "
+                    + "replaced. If the file has a new password, the old one reads that value. "
+                    + "Import with ADMIN permission.");
+            }
             Add(step);
             progress?.Report(count);
         }

@@ -68,7 +68,8 @@ public sealed class UndoPropertyTests(ITestOutputHelper output)
         var unreadable = import?.Steps.Where(step => step.Action == ImportAction.Unreadable).ToList() ?? [];
         foreach (var step in unreadable) expected[step.Path] = before[step.Path];
         var fits = tool == Tool.UndoWithPlainWrites || await LimitAsync(super, root, expected, random.Next(5) == 0);
-        var isWarned = import?.Warnings.Any() == true || unreadable.Count > 0;
+        var isWarned = unreadable.Count > 0
+            || import?.Warnings.Any(static warning => warning.StartsWith("Sequence", StringComparison.Ordinal)) == true;
         try
         {
             if (import is not null) await import.ApplyAsync();

@@ -18,7 +18,8 @@ internal static class ExportCommand
         var output = new Option<string?>("--output", "-o") { Description = "Write to this file instead of standard output.", HelpName = "file" };
         var from = new Option<string?>("--from")
         {
-            Description = "Read a backup file, a folder of scheduled backups or a history folder instead of a running ensemble.",
+            Description = "Read a backup file, a folder of scheduled backups or a history folder instead of a running "
+                + "ensemble. The path is then the full one, whatever chroot --servers has.",
             HelpName = "backup",
         };
         var at = PointOptions.Option("--at", "With --from FOLDER, the point to export instead of the latest.");
@@ -37,6 +38,8 @@ internal static class ExportCommand
             var (root, file, backup) = (parsed.GetRequiredValue(path), parsed.GetValue(output), parsed.GetValue(from));
             if (backup is null && parsed.GetValue(at) is not null)
                 throw new RefusedException("--at needs --from, with a folder of scheduled backups or a server's history folder.", ExitCode.Usage);
+            if (backup is not null && IgnoredChroot.Warning(session.Servers(parsed), root) is { } warning)
+                SourceCommand.Warn([warning]);
             // A wrong file name is reported before the long read.
             if (file is not null) await WriteAsync(file, static _ => Task.CompletedTask);
 
