@@ -1,3 +1,5 @@
+using Akka.Zab.Tree;
+
 namespace Akka.Zab.Protocol;
 
 /// <summary>
@@ -16,11 +18,8 @@ internal static class EpochClock
     private const int SmallLead = 10;
     private const int SmallJump = 2;
 
-    // 2025-01-01T00:00:00Z. Never change it: restored ensembles depend on it.
-    private const long OriginUnixMs = 1_735_689_600_000;
-
     /// <summary>The epoch of a time in Unix milliseconds; 0 before 2025.</summary>
-    public static int At(long unixMs) => (int)Math.Clamp((unixMs - OriginUnixMs) / 1000, 0, int.MaxValue);
+    public static int At(long unixMs) => EpochOrigin.EpochAt(unixMs);
 
     /// <summary>The last epoch that a forced recovery or a move skips.</summary>
     /// <param name="accepted">The highest epoch in the server's data.</param>
@@ -37,7 +36,7 @@ internal static class EpochClock
     /// <summary>How long the clock needs to reach an epoch; zero if it has, or if that takes too long.</summary>
     public static TimeSpan TimeUntil(int epoch, long unixMs) => epoch - At(unixMs) is > 0 and <= 2 * SmallLead
         && At(unixMs) > 0
-            ? TimeSpan.FromMilliseconds(OriginUnixMs + (epoch * 1000L) - unixMs)
+            ? TimeSpan.FromMilliseconds(EpochOrigin.UnixMs + (epoch * 1000L) - unixMs)
             : TimeSpan.Zero;
 
     /// <summary>Says what is unknown if <see cref="Skip"/> could not follow the clock; null if it could.</summary>
@@ -47,8 +46,8 @@ internal static class EpochClock
         ? null
         : $"the data is ahead of this machine's clock, so {FallbackJump} epochs were skipped. Fencing tokens may "
             + "repeat those of another restore or move of this data. Check the clock. Until "
-            + $"{DateTimeOffset.FromUnixTimeMilliseconds(OriginUnixMs).AddSeconds(skipped + SmallLead):u}, a restore "
-            + "or a move back from older data needs an --epoch-jump that takes it above every epoch in use.";
+            + $"{DateTimeOffset.FromUnixTimeMilliseconds(EpochOrigin.UnixMs).AddSeconds(skipped + SmallLead):u}, a "
+            + "restore or a move back from older data needs an --epoch-jump that takes it above every epoch in use.";
 
     /// <summary>
     /// The highest epoch to skip to. It is half of what an empty server accepts, which leaves room for clock skew.
