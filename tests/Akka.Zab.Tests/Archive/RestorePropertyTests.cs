@@ -5,7 +5,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Archive;
 
-/// <summary>Random writes, restarts, lost folders and clock steps. ZAB_RESTORE_SEEDS sets the number of runs.</summary>
+/// <summary>Random writes, clock steps and lives of a server. ZAB_RESTORE_SEEDS sets the number of runs.</summary>
 public sealed class RestorePropertyTests
 {
     internal static int Seeds =>
@@ -18,6 +18,21 @@ public sealed class RestorePropertyTests
         var restored = Enumerable.Range(0, Seeds).SelectMany(Run).ToArray();
 
         Assert.InRange(restored.Count(static isRestored => isRestored), restored.Length * 2 / 3, restored.Length);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public void Through_a_servers_life_restores_are_right_and_retention_keeps_what_nothing_continues()
+    {
+        var seen = new HashSet<Enum>();
+        foreach (var seed in Enumerable.Range(0, Math.Max(Seeds, 48)))
+        {
+            using var life = new ServerLife(seed, seen);
+            life.Run(rounds: 14);
+        }
+
+        Assert.Empty(Enum.GetValues<ServerLife.Event>().Cast<Enum>().Except(seen));
+        Assert.Empty(Enum.GetValues<ServerLife.Outcome>().Cast<Enum>().Except(seen));
     }
 
     private static List<bool> Run(int seed)
