@@ -22,6 +22,9 @@ internal sealed class WriteOutcomes
 
     // The session writes only znodes of its own, so its own transactions determine its results.
     private readonly TreeEdit tree = ZnodeTree.Empty.Edit();
+
+    // A client replaces a session that has become read-only. With local sessions, that one may have written before.
+    private readonly HashSet<long> sessions = [];
     private Connection? latest;
     private int lastCommitted;
     private (long At, string? Reason) lastUnknown;
@@ -33,7 +36,11 @@ internal sealed class WriteOutcomes
     }
 
     /// <summary>Records a new connection, to a replica that has applied every transaction after a zxid.</summary>
-    public void Attached(Connected grant, long snapshotZxid) => latest = new Connection(grant, snapshotZxid);
+    public void Attached(Connected grant, long snapshotZxid)
+    {
+        latest = new Connection(grant, snapshotZxid);
+        sessions.Add(grant.SessionId);
+    }
 
     public void Detached() => latest!.LostAt = world.Now;
 
@@ -83,7 +90,7 @@ internal sealed class WriteOutcomes
 
     private void Commits(LoggedTxn txn)
     {
-        if (txn.Header.SessionId != latest?.Grant.SessionId)
+        if (!sessions.Contains(txn.Header.SessionId))
             return;
         if (!byRequestId.TryGetValue(txn.Header.RequestId, out var write)
             && !(EffectOf(txn.Body) is { } effect && byEffect.TryGetValue(effect, out write)))
