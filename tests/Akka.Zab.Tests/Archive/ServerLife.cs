@@ -160,6 +160,9 @@ internal sealed class ServerLife : IDisposable
                     ? TimeSpan.FromSeconds(_random.GetItems<int>([-86_400, -200, 200, 86_400], 1)[0])
                     : TimeSpan.Zero;
                 _trace.Add($"({_server.ClockError})");
+                // A leader that has dated nothing takes a step back for a correction, so those times have not occurred.
+                if (!_server.HasDatedWrites)
+                    _moments.RemoveAll(moment => moment.State == _state && moment.Time >= Now().Time);
                 // A real leader records the step within a second, and this one with its next write.
                 Write();
                 break;
