@@ -199,12 +199,17 @@ public sealed class FromFilesTests : IAsyncLifetime
 
     ServerPlan[] ThreePlans()
     {
-        var members = string.Join(", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
+        var members = string.Join(
+            ", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
         var file = _files.Write("zab.conf", $$"""
             {{FixtureSettings.Member}}
             akka.zab { members = [{{members}}], reconfig = on, client-port.host = "127.0.0.1" }
             """);
-        return [.. Enumerable.Range(1, 3).Select(id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}"))];
+        return
+        [
+            .. Enumerable.Range(1, 3).Select(
+                id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}")),
+        ];
     }
 
     ServerPlan Standalone(params string[] sets)
