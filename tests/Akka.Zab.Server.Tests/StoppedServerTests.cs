@@ -197,6 +197,20 @@ public sealed class StoppedServerTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true, true), InlineData(true, false), InlineData(false, true)]
+    public async Task Begin_with_data_warns_that_other_backups_will_expire(bool hasData, bool hasBackups)
+    {
+        if (hasData) await StoreAsync();
+        var folder = hasBackups ? Path.Combine(_folder, "backups").Replace('\\', '/') : "";
+
+        var (exitCode, output, errors) =
+            await InProcessCommand.RunAsync(Line("begin --yes", $"{Both}, backup.folder = \"{folder}\""));
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Equal(hasData && hasBackups, Regex.IsMatch(output, "warning: .*backups.*expire"));
+    }
+
+    [Theory]
     [InlineData("begin --yes --sequence-jump 70", Both, true), InlineData("begin --yes", Both, false)]
     [InlineData("begin --yes --sequence-jump 70", "", false)]
     public async Task Begin_warns_that_another_server_can_lose_its_jump(string command, string settings, bool warns)

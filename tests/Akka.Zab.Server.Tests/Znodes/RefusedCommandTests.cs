@@ -108,6 +108,18 @@ public sealed class RefusedCommandTests(DeploymentTests.Server server)
         Assert.Equal((1, ""), (code, await ChangesAsync()));
     }
 
+    [Fact]
+    public async Task An_export_creates_the_missing_target_of_a_link()
+    {
+        var (link, target) = (FilePath + ".link", FilePath + ".target");
+        File.CreateSymbolicLink(link, Path.GetFileName(target));
+
+        var (code, _, errors) = await InProcessCommand.RunAsync([.. Words("export /app"), "-o", link]);
+
+        Assert.True(code == 0, errors);
+        Assert.Contains("zab-export", await File.ReadAllTextAsync(target));
+    }
+
     [Theory]
     [InlineData("export /app -o FILE", "is a backup")]
     [InlineData("export /app --from FILE", "is not in")]

@@ -258,7 +258,10 @@ internal static class CommandDetails
             A znode with other data or another ACL, or an ephemeral one at the path, is a conflict. Then nothing is
             imported, and the exit code is 1, also in a dry run. With --overwrite, other data and ACLs are replaced,
             unless another client changes them after the comparison. A znode that you may not read is left out, with
-            exit code 1. Types are not compared, and masked digests only by their user names.
+            exit code 1.
+
+            An existing znode keeps its type, and masked digests are compared only by their user names. Another type,
+            or a new value under masked digests, causes a warning.
 
             Permissions, quotas and the request limit are checked before the first write, but not in a dry run. TTL
             znodes need akka.zab.extended-types, and their time starts again. The default ACL applies only to missing

@@ -108,7 +108,7 @@ internal static class ExportCommand
     static bool IsBackup(string file)
     {
         // A named pipe has no length, and opening it would block.
-        if (new FileInfo(file) is not { Exists: true, Length: > 0 }) return false;
+        if (new FileInfo(RealPath.Of(file)) is not { Exists: true, Length: > 0 }) return false;
         using var stream = File.OpenRead(file);
         Span<byte> head = stackalloc byte[SnapshotFile.Magic.Length];
         return head[..stream.Read(head)].SequenceEqual(SnapshotFile.Magic);
