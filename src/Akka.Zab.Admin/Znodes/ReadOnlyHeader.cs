@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Znodes;
 
-/// <summary>The header of a response that comes from a read-only session, and so may be stale.</summary>
+/// <summary>The header of a response that comes from a server without a leader, and so may be stale.</summary>
 internal static class ReadOnlyHeader
 {
     private const string Name = "Zab-Read-Only";
@@ -21,7 +21,10 @@ internal static class ReadOnlyHeader
         try
         {
             using var _ = zab.Hub.OnState(state => wasReadOnly |= state == ConnectionState.ConnectedReadOnly);
-            return await read().ConfigureAwait(false);
+            var result = await read().ConfigureAwait(false);
+            // A long poll of a session that has lost its server ends with the state from before the outage.
+            wasReadOnly |= zab.State == ConnectionState.Disconnected;
+            return result;
         }
         finally
         {

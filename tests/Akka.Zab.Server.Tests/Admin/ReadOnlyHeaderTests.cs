@@ -1,9 +1,11 @@
 using System.Net.Http.Json;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.TestKit;
 using Akka.Zab.ZooKeeper;
+using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
@@ -62,5 +64,23 @@ public sealed class ReadOnlyHeaderTests
             var isMarked = response.Headers.TryGetValues("Zab-Read-Only", out var values) && values.Single() == "true";
             return ((int)response.StatusCode, isMarked);
         }
+    }
+
+    [Fact]
+    public async Task A_long_poll_that_began_before_the_outage_has_the_header()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync(1);
+        await using var zab = await ZabClient.ConnectAsync(
+            ensemble.ConnectionStringOf(1), new ZabClientOptions { SessionTimeout = Timeout });
+        var response = new DefaultHttpContext().Response;
+
+        await ReadOnlyHeader.TrackAsync(response, zab, async () =>
+        {
+            await ensemble.StopAsync(1);
+            await Poll.UntilAsync(() => Task.FromResult(zab.State != ConnectionState.Connected), Timeout);
+            return "the state from before the outage";
+        });
+
+        Assert.True(ReadOnlyHeader.IsSet(response));
     }
 }
