@@ -98,13 +98,15 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
         await actor.BegunAsync();
         var (kind, path, mayStop) = (actor.Use.Kind, actor.Tools.Path, new TaskCompletionSource());
         actor.DelayStop(mayStop.Task);
+        // A later watch is answered once the mailbox has closed, which can be before the client hears of the stop.
+        var stopped = actor.Ref.WatchAsync();
 
         Sys.Stop(actor.Ref);
         await actor.Stopping;
         await LetReleasesPassAsync(actor.Tools.Zab);
         var whileStopping = await ChildCountAsync(Other, path);
         mayStop.SetResult();
-        await actor.Ref.WatchAsync().WaitAsync(Timeout);
+        await stopped.WaitAsync(Timeout);
 
         Assert.Equal(kind == UseKind.Hold ? 1 : 0, whileStopping);
         await UntilChildrenAsync(path, kind == UseKind.Write ? ActorUses.Writes : 0);
