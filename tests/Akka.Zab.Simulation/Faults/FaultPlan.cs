@@ -64,7 +64,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
     }
 
     /// <summary>Runs a <see cref="MinorityOutage"/>, directly after <see cref="StopAll"/>.</summary>
-    public void LeaveMinorityDown() => outage.Complete();
+    public void LeaveMinorityDown() => outage.Complete(ThatRemember());
 
     private void Next() => world.After(world.Chance.Next(1, meanGapMs * 2) * 1_000L, () =>
     {

@@ -16,10 +16,11 @@ internal sealed class MinorityOutage(World world)
     public ServerSet Faulty { get; private set; }
 
     /// <summary>Injects the faults, waits for the others to commit a write, and repairs everything.</summary>
-    /// <exception cref="SimulationFailedException">They do not.</exception>
-    public void Complete()
+    /// <param name="withData">The servers that have not lost their data.</param>
+    /// <exception cref="SimulationFailedException">The others commit none.</exception>
+    public void Complete(ServerSet withData)
     {
-        var healthy = ChooseServers();
+        var healthy = ChooseServers(withData);
         if (Faulty.Count == 0)
             return;
         var faults = string.Join(", ", world.Servers.Where(server => Faulty.Contains(server.Id)).Select(Inject));
@@ -37,11 +38,9 @@ internal sealed class MinorityOutage(World world)
         world.Repair();
     }
 
-    /// <summary>Chooses the faulty servers, the leader first, and returns the others that have their data.</summary>
-    private ServerSet ChooseServers()
+    /// <summary>Chooses the faulty servers, the leader first, and returns the healthy ones that remain.</summary>
+    private ServerSet ChooseServers(ServerSet healthy)
     {
-        var healthy = new ServerSet(
-            [.. world.Servers.Where(static server => server.Stored.History.HasVote).Select(static one => one.Id)]);
         foreach (var server in world.Servers.OrderBy(one => (one != world.Leader, world.Chance.Next())).ToArray())
         {
             var one = new ServerSet(server.Id);

@@ -14,7 +14,8 @@ public class MinorityOutageTests
         world.RunUntil(() => world.Committed.Count > 0, TimeSpan.FromSeconds(20));
         Array.ForEach(world.Servers, server => world.Network.Isolate(server));
 
-        var failure = Assert.Throws<SimulationFailedException>(new MinorityOutage(world).Complete);
+        var failure = Assert.Throws<SimulationFailedException>(
+            () => new MinorityOutage(world).Complete(world.Beginning.All));
 
         Assert.StartsWith("Recovery does not hold", failure.Message, StringComparison.Ordinal);
     }

@@ -40,7 +40,7 @@ internal sealed class WatchReplay(
                 new WatchEvent(WatchEventType.NodeChildrenChanged, watched, zxid), AclAfter(zxid, watched)));
         }
 
-        if (path != watched && !(mode == AddWatchMode.PersistentRecursive && IsBelow(path)))
+        if (path != watched && !(mode == AddWatchMode.PersistentRecursive && IsInSubtree(path)))
             return;
         var former = type == WatchEventType.NodeDataChanged ? default : formerAcls.GetValueOrDefault((zxid, path));
         var acl = type == WatchEventType.NodeDeleted ? former.Deleted : AclAfter(zxid, path);
@@ -66,9 +66,7 @@ internal sealed class WatchReplay(
     }
 
     // The empty path is a prefix of all paths, but a live watch on it never fires.
-    private bool IsBelow(string path) => watched == PathRules.Root
-        || (watched.Length > 0 && path.Length > watched.Length && path[watched.Length] == '/'
-            && path.StartsWith(watched, StringComparison.Ordinal));
+    private bool IsInSubtree(string path) => watched.Length > 0 && ZnodePath.IsWithin(path, watched);
 
     private readonly record struct AclChange(long Zxid, IReadOnlyList<Acl>? Before, IReadOnlyList<Acl>? After);
 }
