@@ -1,13 +1,25 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+
 namespace Akka.Zab.Recipes.Tests.Contract;
 
-/// <summary>A worker's loop creates a recipe for each job, for as long as its process runs.</summary>
+/// <summary>A use of a recipe costs the same after many earlier ones, and beside many concurrent ones.</summary>
 [Collection(nameof(SteadyCost))]
 [Trait("Tier", "System")]
 public sealed class CostContractTests(Ensembles ensembles) : RecipeContract
 {
+    private const int Callers = 500;
+
     // With sessions, a recipe runs the code of its other form too.
     public static TheoryData<string, Form> EachRow => Cases(static (row, form) => form == row.Forms.Max());
 
+    public static TheoryData<string, Form> WithLimits =>
+        Cases(static (row, form) => form == row.Forms.Max() && !CrowdLimits.Herds.Contains(row.Name));
+
+    public static TheoryData<string, Form> WithTries =>
+        Cases(static (row, form) => form == row.Forms.Max() && row.TryAsync is not null);
+
+    /// <summary>A worker's loop creates a recipe for each job, for as long as its process runs.</summary>
     [Theory, MemberData(nameof(EachRow))]
     public async Task A_use_costs_no_more_after_a_thousand_objects(string recipe, Form form)
     {
@@ -21,5 +33,60 @@ public sealed class CostContractTests(Ensembles ensembles) : RecipeContract
             await RecipeBench.DisposeAsync(await fresh.CallAsync(bench.NewCall()).WaitAsync(OneServer.Patience));
             await RecipeBench.DisposeAsync(fresh.Owner);
         }
+    }
+
+    [Theory(Timeout = 3 * TimeoutMs), MemberData(nameof(WithLimits))]
+    public async Task Each_of_500_concurrent_callers_has_a_fixed_cost(string recipe, Form form)
+    {
+        await using var bench = await RecipeBench.StartAsync(ensembles, recipe, form);
+
+        await WithinAsync(CrowdLimits.Of(recipe), bench, callers => Crowd.CallAsync(bench, callers));
+    }
+
+    [Theory(Timeout = TimeoutMs), MemberData(nameof(WithTries))]
+    public async Task Each_of_500_concurrent_tries_has_a_fixed_cost(string recipe, Form form)
+    {
+        await using var bench = await RecipeBench.StartAsync(ensembles, recipe, form);
+
+        await WithinAsync(
+            CrowdLimits.Try, bench,
+            callers => Crowd.HoldAsync(callers, _ => bench.Row.TryAsync!((object)bench.Source)));
+    }
+
+    /// <summary>While permits are free, a try counts the earlier waiters.</summary>
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Each_of_500_concurrent_tries_for_ten_permits_has_a_fixed_cost()
+    {
+        await using var bench = await RecipeBench.StartAsync(ensembles, "semaphore", Form.Client);
+        var semaphore = new ZabSemaphore(bench.Client, "/ten", 10);
+
+        await WithinAsync(
+            CrowdLimits.Try, bench,
+            callers => Crowd.HoldAsync(callers, async _ => await semaphore.TryAcquireAsync(TimeSpan.Zero)));
+    }
+
+    [Fact(Timeout = TimeoutMs)]
+    public async Task Each_of_500_presences_with_their_own_paths_has_a_fixed_cost()
+    {
+        await using var bench = await RecipeBench.StartAsync(ensembles, "presence", Form.Sessions);
+
+        await WithinAsync(CrowdLimits.Of("presence"), bench, callers => Crowd.HoldAsync(callers, async number =>
+        {
+            var presence = new ZabPresence((ZabSessions)bench.Source, $"/p{number}", [1]);
+            await presence.WhenThereAsync();
+            return presence;
+        }));
+    }
+
+    private static async Task WithinAsync(CrowdLimits limits, RecipeBench bench, Func<int, Task> run)
+    {
+        await run(Callers / 10);
+        await bench.NothingIsLeftAsync();
+        var (requests, bytes) = (bench.Relay.Requests, GC.GetTotalAllocatedBytes(precise: true));
+
+        await run(Callers);
+
+        Assert.InRange((bench.Relay.Requests - requests) / (double)Callers, 0, limits.Requests);
+        Assert.InRange((GC.GetTotalAllocatedBytes(precise: true) - bytes) / Callers / 1000, 0, limits.Kilobytes);
     }
 }
