@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
@@ -16,13 +15,10 @@ internal sealed class MutexHandOffs : IDisposable
 
     private const int ClientsPerServer = 3;
 
-    // These follow ZK_CLASSPATH, so a Curator there takes precedence.
-    private static readonly string[] DebianJars = ["curator-client", "curator-framework", "curator-recipes", "guava"];
-
-    private Process? curator;
+    private readonly CuratorProcess _curator = new();
 
     /// <summary>Curator's process, once it has started.</summary>
-    public IReadOnlyList<int> Processes => curator is null ? [] : [curator.Id];
+    public IReadOnlyList<int> Processes => _curator.Processes;
 
     /// <summary>Returns the hand-offs per second.</summary>
     public async Task<double> MeasureAsync(Ensemble ensemble, double seconds)
@@ -33,13 +29,11 @@ internal sealed class MutexHandOffs : IDisposable
 
     /// <summary>Returns the acquisitions per second and their mean time, with one client for each host.</summary>
     public Task<(double PerSecond, double Ms)> MeasureAsync(Ensemble ensemble, string[] hosts, double seconds) =>
-        ensemble is ZooKeeperEnsemble ? WithCuratorAsync(hosts, seconds) : WithZabMutexAsync(hosts, seconds);
+        ensemble is ZooKeeperEnsemble
+            ? _curator.MeasureAsync("mutex", hosts, seconds)
+            : WithZabMutexAsync(hosts, seconds);
 
-    public void Dispose()
-    {
-        curator?.Kill();
-        curator?.Dispose();
-    }
+    public void Dispose() => _curator.Dispose();
 
     private static async Task<(double, double)> WithZabMutexAsync(string[] hosts, double seconds)
     {
@@ -62,23 +56,5 @@ internal sealed class MutexHandOffs : IDisposable
         foreach (var zab in clients)
             await zab.DisposeAsync();
         return (perSecond, TimeSpan.FromTicks(waited).TotalMilliseconds / handOffs);
-    }
-
-    private static Process StartCurator()
-    {
-        var jars = DebianJars.Select(jar => $"/usr/share/java/{jar}.jar").Prepend(ZooKeeperEnsemble.ClassPath);
-        var source = Path.Combine(LoadTools.Sources, "CuratorLock.java");
-        var java = new Command(ZooKeeperProcess.Java, "-cp", string.Join(':', jars), source) { InheritsErrors = true };
-        return java.Start();
-    }
-
-    private async Task<(double, double)> WithCuratorAsync(string[] hosts, double seconds)
-    {
-        curator ??= StartCurator();
-        await curator.StandardInput.WriteLineAsync(FormattableString.Invariant($"{seconds} {string.Join(' ', hosts)}"));
-        return (await curator.StandardOutput.ReadLineAsync())?.Split(' ') is [var perSecond, var ms]
-            ? (double.Parse(perSecond, CultureInfo.InvariantCulture), double.Parse(ms, CultureInfo.InvariantCulture))
-            : throw new InvalidOperationException(
-                "Curator has exited. It needs a JDK, and its jars in ZK_CLASSPATH or from libcurator-recipes-java.");
     }
 }
