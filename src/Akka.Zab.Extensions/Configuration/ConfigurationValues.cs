@@ -20,15 +20,17 @@ internal static class ConfigurationValues
     /// <param name="tree">Its znodes by path, in ordinal order.</param>
     public static Dictionary<string, string?> OfSubtree(string root, IReadOnlyDictionary<string, CachedZnode> tree)
     {
-        var values = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-        var sections = new HashSet<string>(StringComparer.Ordinal);
+        var values = new Dictionary<string, string?>(tree.Count, StringComparer.OrdinalIgnoreCase);
+        var sections = new HashSet<string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
         var znodes = tree.Where(static pair => !pair.Key.EndsWith($"/{LastingZnode.Keeper}", StringComparison.Ordinal));
-        foreach (var (path, _) in znodes) sections.Add(path[..path.LastIndexOf('/')]);
+        foreach (var (path, _) in znodes) sections.Add(path.AsSpan(0, path.LastIndexOf('/')));
         foreach (var (path, znode) in znodes)
         {
             if (path.Length <= root.Length) continue;
             if (znode.Data is not { Length: > 0 } && sections.Contains(path)) continue;
-            var key = path[(root.Length + 1)..].Replace('/', ':');
+            var key = string.Create(
+                path.Length - root.Length - 1, path,
+                static (chars, path) => path.AsSpan(^chars.Length).Replace(chars, '/', ':'));
             values[key] = ZnodeText.Read(znode.Data);
         }
         return values;
