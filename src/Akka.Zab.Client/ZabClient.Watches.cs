@@ -83,7 +83,11 @@ public sealed partial class ZabClient
     /// your own watches are kept, not those of recipes.
     /// </summary>
     /// <param name="cancellation">Ends the stream.</param>
-    /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
+    /// <exception cref="OperationCanceledException">The stream was cancelled.</exception>
+    /// <exception cref="ZabException">
+    /// <see cref="ZabError.ChangesForgotten"/>: this is the client's first reader, and events were dropped. While an
+    /// actor is subscribed, a client that never had a reader keeps only the last 100,000. The next reader gets those.
+    /// </exception>
     public async IAsyncEnumerable<WatchEvent> ReadWatchEventsAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {

@@ -91,7 +91,8 @@ public enum ZabError
     ThrottledOp = -127,
 
     /// <summary>
-    /// The server no longer has the changes since the zxid; read everything again. Specific to Akka.Zab.
+    /// The server no longer has the changes since the zxid, or the client has dropped unread watch events; read
+    /// everything again. Specific to Akka.Zab.
     /// </summary>
     ChangesForgotten = -1001,
 }

@@ -29,11 +29,45 @@ public class ClientThreadsTests
         second.Token.Register(() => told.SetResult(Thread.CurrentThread.IsThreadPoolThread));
         second.Token.Register(static () => throw new InvalidOperationException());
 
-        ClientThreads.Cancel(first, TimeProvider.System);
-        ClientThreads.Cancel(second, TimeProvider.System);
+        var pending = new PendingCancellations(TimeProvider.System);
+        pending.Add(first);
+        pending.Add(second, after: first);
+        pending.Wait();
 
         Assert.True(first.IsCancellationRequested && second.IsCancellationRequested);
         Assert.False(await told.Task.WaitAsync(Timeout));
         release.Set();
+    }
+
+    [Fact]
+    public async Task One_thread_cancels_a_backlog_with_one_spare_and_passes_on_no_context()
+    {
+        var started = new List<ThreadStart>();
+        var threads = new CancelThreads(started.Add);
+        var local = new AsyncLocal<int>();
+        var seen = new List<int>();
+        for (var i = 0; i < 1000; i++)
+        {
+            var source = new CancellationTokenSource();
+            source.Token.UnsafeRegister(_ => seen.Add(local.Value++), null);
+            threads.Enqueue(source, null);
+        }
+
+        await Task.Run(Assert.Single(started).Invoke).WaitAsync(Timeout);
+
+        Assert.Equal(new int[1000], seen);
+        Assert.Equal(2, started.Count);
+    }
+
+    [Fact]
+    public void Tokens_are_cancelled_when_no_thread_can_start()
+    {
+        var threads = new CancelThreads(static _ => throw new InsufficientMemoryException());
+        using CancellationTokenSource first = new(), second = new();
+
+        threads.Enqueue(first, null);
+        threads.Enqueue(second, after: first);
+
+        Assert.True(first.IsCancellationRequested && second.IsCancellationRequested);
     }
 }
