@@ -1,8 +1,8 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Cancels tokens and runs their callbacks outside the thread pool. While tokens wait, there are twice as many threads
-/// as running callbacks, so that callbacks that block do not hold up other tokens. Idle threads end.
+/// Cancels tokens and runs their callbacks outside the thread pool. While tokens wait and callbacks block, the threads
+/// double until <see cref="MaxSpareThreads"/> are free, so that other tokens are not held up. Idle threads end.
 /// </summary>
 /// <remarks>
 /// On a busy machine, each start of a thread waits for a time slice. So neither a thread for each token nor adding one
@@ -11,6 +11,9 @@ namespace Akka.Zab.Client;
 /// <param name="startThread">Starts a thread, or throws <see cref="OutOfMemoryException"/>.</param>
 internal sealed class CancelThreads(Action<ThreadStart> startThread)
 {
+    // More would only delay the tokens, because threads start partly one after another.
+    private const int MaxSpareThreads = 32;
+
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Cancellation> _waiting = new();
@@ -84,7 +87,7 @@ internal sealed class CancelThreads(Action<ThreadStart> startThread)
                     return null;
                 }
                 var busy = Volatile.Read(ref _busyThreads);
-                if (_threads >= Math.Min(2 * (busy + 1), busy + _waiting.Count))
+                if (_threads - busy >= Math.Min(_waiting.Count, Math.Min(busy + 2, MaxSpareThreads)))
                 {
                     Interlocked.Increment(ref _busyThreads);
                     return _waiting.Dequeue();
