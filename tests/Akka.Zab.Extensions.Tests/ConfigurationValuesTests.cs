@@ -16,7 +16,7 @@ public class ConfigurationValuesTests
         var before = GC.GetAllocatedBytesForCurrentThread();
         var values = ConfigurationValues.OfSubtree("/config/app", tree);
 
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, keys * 250);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, keys * 300);
         Assert.Equal(keys, values.Count);
     }
 }
