@@ -1,5 +1,7 @@
 using System.Text;
+using Akka.Zab.Admin.Transfers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Admin;
 
@@ -22,12 +24,35 @@ internal static class Responses
     public static Task WriteAsync(this HttpContext http, int status, string contentType, string body) =>
         http.WriteAsync(status, contentType, Encoding.UTF8.GetBytes(body));
 
-    public static async Task WriteAsync(this HttpContext http, int status, string contentType, ReadOnlyMemory<byte> body)
+    public static Task WriteAsync(this HttpContext http, int status, string contentType, byte[] body) =>
+        http.WriteHeaders(status, contentType, body.Length)
+            ? WriteBodyAsync(http, [body], body, body.Length)
+            : Task.CompletedTask;
+
+    public static Task WriteAsync(this HttpContext http, int status, string contentType, PieceBuffer body) =>
+        http.WriteHeaders(status, contentType, body.Length)
+            ? WriteBodyAsync(http, body.Pieces, body, body.Capacity)
+            : Task.CompletedTask;
+
+    /// <summary>Sets the status and the headers of a body. Returns true if the body is to be sent.</summary>
+    public static bool WriteHeaders(this HttpContext http, int status, string contentType, long length)
     {
         http.Response.StatusCode = status;
-        if (status == StatusCodes.Status304NotModified) return;
+        if (status == StatusCodes.Status304NotModified) return false;
         http.Response.ContentType = contentType;
-        http.Response.ContentLength = body.Length;
-        if (!HttpMethods.IsHead(http.Request.Method)) await http.Response.Body.WriteAsync(body, http.RequestAborted).ConfigureAwait(false);
+        http.Response.ContentLength = length;
+        return !HttpMethods.IsHead(http.Request.Method);
+    }
+
+    /// <inheritdoc cref="ResponseBudget.Open"/>
+    public static Stream OpenBody(this HttpContext http, object content, long bytes) =>
+        http.RequestServices.GetRequiredService<ResponseBudget>().Open(http, content, bytes);
+
+    private static async Task WriteBodyAsync(
+        HttpContext http, IEnumerable<ReadOnlyMemory<byte>> pieces, object content, long bytes)
+    {
+        using var large = http.Response.ContentLength > Download.PieceBytes ? http.OpenBody(content, bytes) : null;
+        foreach (var piece in pieces)
+            await (large ?? http.Response.Body).WriteAsync(piece, http.RequestAborted).ConfigureAwait(false);
     }
 }

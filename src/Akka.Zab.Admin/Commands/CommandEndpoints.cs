@@ -1,5 +1,7 @@
 using Akka.Zab.Admin.Security;
+using Akka.Zab.Admin.Transfers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Admin.Commands;
 
@@ -28,7 +30,8 @@ internal sealed class CommandEndpoints(PortContext context)
 
     public async Task ShedAsync(HttpContext http)
     {
-        using var reader = new StreamReader(http.Request.Body);
+        var uploads = http.RequestServices.GetRequiredService<UploadBudget>();
+        using var reader = new StreamReader(await uploads.ReadAsync(http, http.RequestAborted).ConfigureAwait(false));
         var body = await reader.ReadToEndAsync(http.RequestAborted).ConfigureAwait(false);
         var answer = AdminCommands.Shed(body, context.Port.Clients);
         var share = answer.Json["percentage_requested"] is { } percentage ? $" {percentage}%" : "";

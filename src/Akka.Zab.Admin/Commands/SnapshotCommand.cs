@@ -1,10 +1,12 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Zab.Admin.Security;
+using Akka.Zab.Admin.Transfers;
 using Akka.Zab.History;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Admin.Commands;
 
@@ -66,8 +68,11 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         // The length lets a client tell an interrupted download from a complete one.
         http.Response.ContentLength = length;
         http.Response.Headers.ContentDisposition = $"attachment; filename=\"snapshot.{tree.LastZxid:x}\"";
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await SnapshotFile.WriteAsync(tree, http.Response.Body, http.RequestAborted).ConfigureAwait(false);
+        if (HttpMethods.IsHead(http.Request.Method)) return null;
+        // The download keeps its tree, but shares most of it with the current one. So two of any size fit the budget.
+        var budget = http.RequestServices.GetRequiredService<ResponseBudget>();
+        using var body = budget.Open(http, tree, Math.Min(length, budget.Limit / 2));
+        await SnapshotFile.WriteAsync(tree, body, http.RequestAborted).ConfigureAwait(false);
         return null;
     }
 

@@ -1,0 +1,103 @@
+using System.IO.Pipelines;
+using Akka.Zab.Admin.Transfers;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Akka.Zab.Server.Tests.Admin;
+
+public sealed class UploadBudgetTests
+{
+    private const int Size = 320_000, Start = 20_000;
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly UploadBudget _budget;
+
+    public UploadBudgetTests() => _budget = new UploadBudget(Size, _time);
+
+    [Theory]
+    [InlineData(Size)]
+    [InlineData(null)]
+    public async Task A_paused_upload_is_dropped_after_a_second_for_the_newest_that_waits(int? declared)
+    {
+        var paused = new Upload(_budget, declared, Start);
+        var (older, newest) = (new Upload(_budget, declared, Size), new Upload(_budget, declared, Size));
+
+        _time.Advance(TimeSpan.FromMilliseconds(900));
+        Assert.False(paused.Request.IsAborted);
+        _time.Advance(TimeSpan.FromMilliseconds(100));
+
+        Assert.True(paused.Request.IsAborted);
+        Assert.Equal(Size, await newest.FinishAsync());
+        // A body that has been read waits for the ensemble, which is no stall of its client.
+        _time.Advance(TimeSpan.FromSeconds(5));
+        Assert.False(newest.Request.IsAborted || older.Request.IsAborted);
+        await newest.Request.EndAsync();
+        Assert.Equal(Size, await older.FinishAsync());
+    }
+
+    [Theory]
+    [InlineData(Size, 1, true)]
+    [InlineData(null, 1, true)]
+    [InlineData(Size, 10_000, false)]
+    [InlineData(null, 10_000, false)]
+    public void A_trickle_counts_as_a_stall_but_steady_progress_does_not(int? declared, int bytes, bool isDropped)
+    {
+        var slow = new Upload(_budget, declared, Start);
+        _ = new Upload(_budget, Size, Size);
+
+        for (var i = 0; i < 10; i++)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(400));
+            slow.Send(bytes);
+        }
+
+        Assert.Equal(isDropped, slow.Request.IsAborted);
+    }
+
+    [Fact]
+    public async Task A_paused_upload_stays_while_no_large_one_waits()
+    {
+        var (paused, abandoned) = (new Upload(_budget, Size, Start), new Upload(_budget, Size, Start));
+        await abandoned.Request.EndAsync();
+        _ = new Upload(_budget, Size, 0);
+
+        Assert.Equal(100, await new Upload(_budget, null, 100).FinishAsync());
+        _time.Advance(TimeSpan.FromSeconds(5));
+
+        Assert.False(paused.Request.IsAborted);
+        paused.Send(Size - Start);
+        Assert.Equal(Size, await paused.FinishAsync());
+    }
+
+    private sealed class Upload
+    {
+        private readonly Pipe _link = new(new PipeOptions(
+            readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false));
+
+        private readonly Task<Stream> _body;
+
+        public Upload(UploadBudget budget, int? declared, int sent)
+        {
+            (Request.Http.Request.ContentLength, Request.Http.Request.Body) = (declared, _link.Reader.AsStream());
+            if (sent > 0) Send(sent);
+            _body = budget.ReadAsync(Request.Http, CancellationToken.None);
+        }
+
+        public FakeRequest Request { get; } = new();
+
+        public void Send(int bytes)
+        {
+            // Without a synchronization context, the read continues on this thread.
+            var context = SynchronizationContext.Current;
+            SynchronizationContext.SetSynchronizationContext(null);
+            Assert.True(_link.Writer.WriteAsync(new byte[bytes]).AsTask().IsCompletedSuccessfully);
+            SynchronizationContext.SetSynchronizationContext(context);
+        }
+
+        /// <summary>Ends the body, and returns the length that the server has read.</summary>
+        public async Task<long> FinishAsync()
+        {
+            await _link.Writer.CompleteAsync();
+            return (await _body.WaitAsync(TimeSpan.FromSeconds(60))).Length;
+        }
+    }
+}
