@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Akka.Zab.Admin.Transfers;
 
 /// <summary>
-/// Asks the kernel about a connection's progress. A write completes only when a large part of the buffers is free, which
-/// takes a slow reader many seconds.
+/// Asks the kernel about a connection's progress. A write completes only when a large part of the buffers is free,
+/// which takes a slow reader many seconds.
 /// </summary>
 internal static class TcpProgress
 {
@@ -15,7 +15,7 @@ internal static class TcpProgress
     /// <summary>The offset of <c>tcpi_bytes_acked</c>, which is zero or absent where a sandbox emulates TCP.</summary>
     private const int BytesAckedAt = 120;
 
-    /// <summary>Returns the time since the peer last had room for data; null if the platform does not report it.</summary>
+    /// <summary>Returns the time since the peer last had room for data; null if the platform does not tell.</summary>
     public static TimeSpan? TimeSinceLastSend(Socket? socket)
     {
         if (socket is null || !OperatingSystem.IsLinux()) return null;

@@ -11,7 +11,7 @@ namespace Akka.Zab.Admin.Transfers;
 /// <param name="time">The clock.</param>
 internal sealed class UploadBudget(long limit, TimeProvider time)
 {
-    /// <summary>The start of a body is read without room, so small bodies never wait, even if they are chunked.</summary>
+    /// <summary>The start of a body is read without room, so small bodies never wait, even chunked ones.</summary>
     public const int FreeBytes = 16 << 10;
 
     private const int ReadBytes = 4 << 10, MaxStepBytes = 64 << 10;

@@ -27,7 +27,7 @@ internal static class ZnodeResponse
         return (http, status) => http.WriteAsync(status, Responses.Json, body);
     }
 
-    /// <summary>A znode. Large data is encoded as the client reads, from the array that all its readers share.</summary>
+    /// <summary>A znode. Large data is encoded as the client reads, from the array that its readers share.</summary>
     public static Send Of(string path, byte[]? data, Stat stat) => data is { Length: > Download.PieceBytes }
         ? (http, status) => StreamAsync(http, status, path, data, stat)
         : Of(writer =>
