@@ -39,6 +39,9 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     /// <summary>The holders and waiters, in queue order.</summary>
     public ImmutableArray<Contender> All { get; private init; }
 
+    /// <summary>The nodes that block a later upgrade; null if no node is an upgrade.</summary>
+    HashSet<Contender>? UpgradeBlockers { get; init; }
+
     /// <summary>The decoded path, which tells apart the recipes of different applications.</summary>
     public string Title => RecipeName.OfPath(Path);
 
@@ -69,7 +72,7 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public static WaitQueue Of(string path, RecipeKind kind, IEnumerable<Contender> all)
     {
         var queue = InOrder(all);
-        var unsplit = new WaitQueue(path, kind, [], []) { All = [.. queue] };
+        var unsplit = new WaitQueue(path, kind, [], []) { All = [.. queue], UpgradeBlockers = FindUpgradeBlockers(queue) };
         // One node of each mode stands for all earlier ones, which keeps a long queue linear.
         var earlier = new Dictionary<string, Contender>(StringComparer.Ordinal);
         var (holders, waiting) = (new List<Contender>(), new List<Contender>());
@@ -98,14 +101,28 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public bool Blocks(Contender earlier, Contender later) => later.WaitNode switch
     {
         _ when Kind == RecipeKind.Semaphore => true,
-        // An upgrade passes the waiters, so the rule needs the nodes up to the earlier one.
-        { Kind: LockRules.Upgrading } upgrade =>
-            LockRules.SharedOrExclusive([.. Before(earlier).Select(static one => one.WaitNode), earlier.WaitNode], upgrade) == earlier.WaitNode,
+        { Kind: LockRules.Upgrading } => UpgradeBlockers!.Contains(earlier),
         { IsForeignReader: true } when earlier.WaitNode.Kind == LockRules.Upgradeable => true,
         var node => LockRules.Blocks(earlier.WaitNode.Kind, node.Kind),
     };
 
     IEnumerable<Contender> Before(Contender one) => All.TakeWhile(other => !ReferenceEquals(other, one));
+
+    // An upgrade passes the waiters, so its rule needs the earlier nodes. One of each mode stands for them all.
+    static HashSet<Contender>? FindUpgradeBlockers(List<Contender> queue)
+    {
+        if (!queue.Exists(static one => one.WaitNode.Kind == LockRules.Upgrading)) return null;
+        var upgrade = new WaitNode("", LockRules.Upgrading, 0);
+        var earlier = new OrderedDictionary<string, WaitNode>(StringComparer.Ordinal);
+        var blockers = new HashSet<Contender>(ReferenceEqualityComparer.Instance);
+        foreach (var one in queue)
+        {
+            if (LockRules.SharedOrExclusive([.. earlier.Values, one.WaitNode], upgrade) == one.WaitNode)
+                blockers.Add(one);
+            earlier.TryAdd(one.WaitNode.Kind, one.WaitNode);
+        }
+        return blockers;
+    }
 
     static List<Contender> InOrder(IEnumerable<Contender> all)
     {
