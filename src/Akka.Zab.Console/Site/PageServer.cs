@@ -47,6 +47,7 @@ internal sealed class PageServer : IAsyncDisposable
         }).AddHubOptions(hub => hub.MaximumReceiveMessageSize = context.Member.Settings.Admin!.MaxRequestBytes);
         // At the top, a notification would cover the page's buttons.
         services.AddMudServices(static mud => mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomCenter);
+        services.AddSingleton(new SharedBoards(TimeProvider.System));
         services.AddScoped(_ => new Live(recorder)).AddScoped<Visitor>().AddScoped<LockCache>();
         var web = builder.Build();
         web.UseRouting();
