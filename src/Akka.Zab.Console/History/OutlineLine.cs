@@ -1,4 +1,5 @@
 using Akka.Zab.Pages.Ensemble;
+using Akka.Zab.Pages.Znodes;
 
 namespace Akka.Zab.Pages.History;
 
@@ -13,6 +14,11 @@ internal sealed record OutlineLine(int Depth, string Text, ChangeRow? Row = null
     const int MaxZnodes = 40;
 
     const int MaxChildren = 8;
+
+    /// <summary>Reads the number of children of each ancestor that an outline of these rows can show.</summary>
+    public static Dictionary<string, int?> ChildCounts(ITreeListing tree, IEnumerable<ChangeRow> rows) => rows
+        .SelectMany(static row => TreeRow.Above(row.Path).Take(MaxZnodes + 1)).Distinct(StringComparer.Ordinal)
+        .ToDictionary(static path => path, path => tree.StatOf(path)?.ChildCount, StringComparer.Ordinal);
 
     /// <summary>Arranges changes as a tree.</summary>
     /// <param name="all">All rows of the comparison. None of them counts as unchanged.</param>

@@ -11,6 +11,9 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
     /// <summary>How long a search waits for the next key, because it can walk the whole tree.</summary>
     public static readonly TimeSpan TypingPause = TimeSpan.FromMilliseconds(300);
 
+    /// <summary>The number of children, for a row that is shown; null if the znode is not readable.</summary>
+    public int? ChildCount { get; init; }
+
     public string Path => Parent.Length == 0 ? "/" : Parent == "/" ? $"/{Name}" : $"{Parent}/{Name}";
 
     /// <summary>Returns the unindented row of a znode other than the root.</summary>
