@@ -231,6 +231,81 @@ public class WatchTableTests
         },
         tests: 500);
 
+    [Theory]
+    [InlineData("create", "Data", "/p", "Children")]
+    [InlineData("delete", "Data", "/p", "Persistent")]
+    [InlineData("set", "Children", "/p/n", "Data")]
+    [InlineData("set", "Persistent", "/p", "Recursive")]
+    [InlineData("create", "Children", "/", "Recursive")]
+    public void Writes_do_not_visit_the_watches_that_they_do_not_fire(
+        string operation, string idle, string path, string busy)
+    {
+        const int Crowd = 1000, Writes = 100;
+        for (var watcher = 0; watcher < Crowd; watcher++)
+            table.Add(Enum.Parse<WatchKind>(idle), path, watcher);
+
+        for (var write = 0; write < Writes; write++)
+        {
+            table.Add(Enum.Parse<WatchKind>(busy), path, Crowd / 2);
+            Assert.Single(Fire(Operation(operation, "/p/n")));
+        }
+
+        Assert.InRange(table.Skipped, 0, 2 * Crowd);
+    }
+
+    [Fact]
+    public void A_crowd_with_mixed_kinds_of_watch_is_told_in_the_order_of_registration()
+    {
+        const WatchKind OneShot = WatchKind.Data | WatchKind.Children;
+        (Txn Write, WatchKind Fires)[] writes =
+        [
+            (Operation("set", "/p/n"), WatchKind.Recursive),
+            (Operation("set", "/p"), WatchKind.All & ~WatchKind.Children),
+            (Operation("delete", "/p"), WatchKind.All),
+        ];
+        var random = new Random(1);
+        var model = new OrderedDictionary<long, WatchKind>();
+        for (var step = 0; step < 20_000; step++)
+        {
+            var (watcher, kind) = (random.Next(150), (WatchKind)(1 << random.Next(4)));
+            // The crowd grows and shrinks in turn, so that its list is split and joined.
+            var isGrowing = step / 1000 % 2 == 0;
+            if (random.Next(30) == 0)
+            {
+                var (write, fires) = writes[random.Next(writes.Length)];
+                var fired = new List<FiredWatch>();
+                table.Fire(new LoggedTxn(new TxnHeader(1, 0, 0, 0), write), fired);
+                Assert.Equal(
+                    model.Keys.Where(one => (model[one] & fires) != 0), fired.Select(static one => one.Watcher));
+                foreach (var one in model.Keys.ToList())
+                    Clear(one, fires & OneShot);
+            }
+            else if (random.Next(20) < (isGrowing ? 17 : 1))
+            {
+                table.Add(kind, "/p", watcher);
+                model[watcher] = model.GetValueOrDefault(watcher) | kind;
+            }
+            else
+            {
+                table.Remove(isGrowing ? kind : WatchKind.All, "/p", watcher);
+                Clear(watcher, isGrowing ? kind : WatchKind.All);
+            }
+
+            if (step % 50 == 0)
+                Assert.Equal(model.Keys, table.Of(WatchKind.All).Select(static one => one.Watcher));
+        }
+
+        foreach (var watcher in model.Keys)
+            table.Remove(watcher);
+        Assert.Equal((0L, 0L, 0), (table.Count, table.Bytes, table.PathCount));
+
+        void Clear(long watcher, WatchKind kinds)
+        {
+            if ((model[watcher] = model.GetValueOrDefault(watcher) & ~kinds) == 0)
+                model.Remove(watcher);
+        }
+    }
+
     private static List<string> Expected(
         List<(WatchKind Kind, string Path, long Watcher)> model, string operation, string path)
     {

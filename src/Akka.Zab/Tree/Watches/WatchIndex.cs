@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
@@ -8,6 +9,10 @@ namespace Akka.Zab.Tree;
 /// of its watcher, and the chain of its bucket by (path, watcher). So a hundred thousand watches on one path, or of one
 /// connection, are as quick to add, take and drop as one.
 /// </summary>
+/// <remarks>
+/// A path's list is in the order of registration. Once an event has to skip many of its entries, the list is split into
+/// one for each combination of kinds, so that later events visit only the watches that they fire.
+/// </remarks>
 internal sealed class WatchIndex
 {
     private const int None = -1;
@@ -19,9 +24,13 @@ internal sealed class WatchIndex
     // Smaller arrays are kept, so that watches that fire and are set again do not reallocate them each time.
     private const int KeptCapacity = 32 * 1024;
 
+    // A list is split when an event skips more entries than this, and joined when only half as many are left.
+    private const int MaxSkipped = 32;
+
     private readonly Dictionary<string, WatchedPath> paths = new(StringComparer.Ordinal);
     private readonly Dictionary<string, WatchedPath>.AlternateLookup<ReadOnlySpan<char>> pathsBySpan;
     private readonly Dictionary<long, Watcher> watchers = [];
+    private readonly Dictionary<WatchedPath, SplitList> splits = [];
     private Entry[] entries = [];
     private int[] buckets = [];
     private int used;
@@ -38,6 +47,9 @@ internal sealed class WatchIndex
     /// <summary>The estimated memory of all watches. A path counts once, however many connections watch it.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>How many entries all events so far have visited without firing them.</summary>
+    public long Skipped { get; private set; }
+
     public int PathCount => paths.Count;
 
     public int WatcherCount => watchers.Count;
@@ -46,21 +58,17 @@ internal sealed class WatchIndex
     {
         foreach (var (path, watched) in paths)
         {
-            for (var at = watched.First; at != None; at = entries[at].NextOfPath)
-            {
-                if ((entries[at].Kinds & kinds) != 0)
-                    yield return (path, entries[at].Watcher.Id);
-            }
+            foreach (var at in EntriesOf(watched, kinds))
+                yield return (path, entries[at].Watcher.Id);
         }
     }
 
     public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> On(string path, WatchKind kinds)
     {
-        for (var at = paths.GetValueOrDefault(path)?.First ?? None; at != None; at = entries[at].NextOfPath)
-        {
-            if ((entries[at].Kinds & kinds) != 0)
-                yield return (path, entries[at].Watcher.Id, entries[at].Kinds & kinds);
-        }
+        if (!paths.TryGetValue(path, out var watched))
+            yield break;
+        foreach (var at in EntriesOf(watched, kinds))
+            yield return (path, entries[at].Watcher.Id, entries[at].Kinds & kinds);
     }
 
     public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> OfWatcher(long watcherId)
@@ -103,7 +111,7 @@ internal sealed class WatchIndex
         var added = kinds & ~entries[at].Kinds;
         Count += CountOf(added);
         recursive += CountOf(added & WatchKind.Recursive);
-        entries[at].Kinds |= kinds;
+        SetKinds(at, entries[at].Kinds | kinds);
         return true;
     }
 
@@ -112,6 +120,8 @@ internal sealed class WatchIndex
     {
         if (entries.Length <= KeptCapacity || linked > entries.Length / 4)
             return;
+        foreach (var path in splits.Keys)
+            Join(path);
         var old = entries;
         entries = new Entry[Math.Max(16, 2 * linked)];
         buckets = new int[entries.Length];
@@ -121,8 +131,8 @@ internal sealed class WatchIndex
             watcher.First = None;
         foreach (var path in paths.Values)
         {
-            var at = path.First;
-            (path.First, path.Last) = (None, None);
+            var at = path.List.First;
+            path.List = new EntryList();
             for (; at != None; at = old[at].NextOfPath)
                 entries[Link(path, old[at].Watcher)].Kinds = old[at].Kinds;
         }
@@ -192,20 +202,38 @@ internal sealed class WatchIndex
     {
         if (!pathsBySpan.TryGetValue(at, out var watched))
             return;
-        for (int entry = watched.First, next; entry != None; entry = next)
+        if (watched.IsSplit)
+        {
+            foreach (var entry in CollectionsMarshal.AsSpan(Collect(splits[watched], kinds)))
+                Fire(entry, kinds, told ??= new WatchEvent(type, path ?? watched.Path, zxid), fired);
+            return;
+        }
+
+        var skipped = 0;
+        for (int entry = watched.List.First, next; entry != None; entry = next)
         {
             next = entries[entry].NextOfPath;
             if ((entries[entry].Kinds & kinds) == 0)
-                continue;
-            var watcher = entries[entry].Watcher;
-            if (watcher.Round != round)
-            {
-                watcher.Round = round;
-                fired.Add(new FiredWatch(watcher.Id, told ??= new WatchEvent(type, path ?? watched.Path, zxid)));
-            }
-
-            Clear(entry, kinds & (WatchKind.Data | WatchKind.Children));
+                skipped++;
+            else
+                Fire(entry, kinds, told ??= new WatchEvent(type, path ?? watched.Path, zxid), fired);
         }
+
+        Skipped += skipped;
+        if (skipped > MaxSkipped)
+            Split(watched);
+    }
+
+    private void Fire(int at, WatchKind kinds, WatchEvent happened, List<FiredWatch> fired)
+    {
+        var watcher = entries[at].Watcher;
+        if (watcher.Round != round)
+        {
+            watcher.Round = round;
+            fired.Add(new FiredWatch(watcher.Id, happened));
+        }
+
+        Clear(at, kinds & (WatchKind.Data | WatchKind.Children));
     }
 
     private static long BytesOf(string path) => PathBytes + ((long)sizeof(char) * path.Length);
@@ -237,21 +265,116 @@ internal sealed class WatchIndex
         {
             Path = path,
             Watcher = watcher,
-            PreviousOfPath = path.Last,
-            NextOfPath = None,
             PreviousOfWatcher = None,
             NextOfWatcher = watcher.First,
         };
-        if (path.Last == None)
-            path.First = at;
-        else
-            entries[path.Last].NextOfPath = at;
-        path.Last = at;
+        // Joining the lists makes the next split number the entries from 0 again.
+        if (path.IsSplit && splits[path].NextOrder > Entry.MaxOrder)
+            Join(path);
+        if (path.IsSplit)
+            splits[path].Number(ref entry);
+        Append(ref ListOf(at), at);
         if (watcher.First != None)
             entries[watcher.First].PreviousOfWatcher = at;
         watcher.First = at;
         LinkBucket(at);
         return at;
+    }
+
+    private ref EntryList ListOf(int at)
+    {
+        var path = entries[at].Path;
+        return ref path.IsSplit ? ref splits[path].ByKinds[(int)entries[at].Kinds] : ref path.List;
+    }
+
+    private void Append(ref EntryList list, int at)
+    {
+        (entries[at].PreviousOfPath, entries[at].NextOfPath) = (list.Last, None);
+        if (list.Last == None)
+            list.First = at;
+        else
+            entries[list.Last].NextOfPath = at;
+        list.Last = at;
+    }
+
+    private void Detach(ref EntryList list, int at)
+    {
+        var (previous, next) = (entries[at].PreviousOfPath, entries[at].NextOfPath);
+        if (previous == None)
+            list.First = next;
+        else
+            entries[previous].NextOfPath = next;
+        if (next == None)
+            list.Last = previous;
+        else
+            entries[next].PreviousOfPath = previous;
+    }
+
+    private void SetKinds(int at, WatchKind kinds)
+    {
+        var moves = entries[at].Kinds != kinds && entries[at].Path.IsSplit;
+        if (moves)
+            Detach(ref ListOf(at), at);
+        entries[at].Kinds = kinds;
+        if (moves)
+            Append(ref ListOf(at), at);
+    }
+
+    private void Split(WatchedPath path)
+    {
+        var split = splits[path] = new SplitList();
+        for (int at = path.List.First, next; at != None; at = next)
+        {
+            next = entries[at].NextOfPath;
+            split.Number(ref entries[at]);
+            Append(ref split.ByKinds[(int)entries[at].Kinds], at);
+        }
+
+        (path.List, path.IsSplit) = (new EntryList(), true);
+    }
+
+    private void Join(WatchedPath path)
+    {
+        foreach (var at in Collect(splits[path], WatchKind.All) ?? [])
+            Append(ref path.List, at);
+        splits.Remove(path);
+        path.IsSplit = false;
+    }
+
+    /// <summary>Lists the entries with one of these kinds, in the order of registration; null for none.</summary>
+    private List<int>? Collect(SplitList split, WatchKind kinds)
+    {
+        List<int>? found = null;
+        var isSorted = true;
+        for (var combination = 1; combination < split.ByKinds.Length; combination++)
+        {
+            if ((combination & (int)kinds) == 0)
+                continue;
+            for (var at = split.ByKinds[combination].First; at != None; at = entries[at].NextOfPath)
+            {
+                isSorted &= found is null || entries[found[^1]].Order < entries[at].Order;
+                (found ??= []).Add(at);
+            }
+        }
+
+        if (!isSorted)
+            found!.Sort((one, other) => entries[one].Order - entries[other].Order);
+        return found;
+    }
+
+    private IEnumerable<int> EntriesOf(WatchedPath path, WatchKind kinds)
+    {
+        if (path.IsSplit)
+        {
+            foreach (var at in Collect(splits[path], kinds) ?? [])
+                yield return at;
+        }
+
+        for (var at = path.List.First; at != None; at = entries[at].NextOfPath)
+        {
+            if ((entries[at].Kinds & kinds) != 0)
+                yield return at;
+        }
     }
 
     private void LinkBucket(int at)
@@ -266,23 +389,19 @@ internal sealed class WatchIndex
         var removed = kinds & entries[at].Kinds;
         Count -= CountOf(removed);
         recursive -= CountOf(removed & WatchKind.Recursive);
-        entries[at].Kinds &= ~kinds;
-        if (entries[at].Kinds == 0)
+        if (removed == entries[at].Kinds)
             Unlink(at);
+        else
+            SetKinds(at, entries[at].Kinds & ~kinds);
     }
 
     private void Unlink(int at)
     {
         UnlinkBucket(at);
         var entry = entries[at];
-        if (entry.PreviousOfPath == None)
-            entry.Path.First = entry.NextOfPath;
-        else
-            entries[entry.PreviousOfPath].NextOfPath = entry.NextOfPath;
-        if (entry.NextOfPath == None)
-            entry.Path.Last = entry.PreviousOfPath;
-        else
-            entries[entry.NextOfPath].PreviousOfPath = entry.PreviousOfPath;
+        Detach(ref ListOf(at), at);
+        if (entry.Path.IsSplit && --splits[entry.Path].Count <= MaxSkipped / 2)
+            Join(entry.Path);
         if (entry.PreviousOfWatcher == None)
             entry.Watcher.First = entry.NextOfWatcher;
         else
@@ -291,8 +410,9 @@ internal sealed class WatchIndex
             entries[entry.NextOfWatcher].PreviousOfWatcher = entry.PreviousOfWatcher;
         linked--;
         entry.Watcher.Bytes -= EntryBytes + BytesOf(entry.Path.Path);
-        Bytes -= EntryBytes + (entry.Path.First == None ? BytesOf(entry.Path.Path) : 0);
-        if (entry.Path.First == None)
+        var isLast = entry.Path is { IsSplit: false, List.First: None };
+        Bytes -= EntryBytes + (isLast ? BytesOf(entry.Path.Path) : 0);
+        if (isLast)
             paths.Remove(entry.Path.Path);
         if (entry.Watcher.First == None)
             watchers.Remove(entry.Watcher.Id);
@@ -326,6 +446,9 @@ internal sealed class WatchIndex
 
     private struct Entry
     {
+        public const int MaxOrder = int.MaxValue >> KindBits;
+        private const int KindBits = 4;
+
         public WatchedPath Path;
         public Watcher Watcher;
         public int NextOfBucket;
@@ -333,15 +456,53 @@ internal sealed class WatchIndex
         public int NextOfPath;
         public int PreviousOfWatcher;
         public int NextOfWatcher;
-        public WatchKind Kinds;
+
+        // The kinds and the order share a field, which keeps an entry at 40 bytes.
+        private int bits;
+
+        public WatchKind Kinds
+        {
+            readonly get => (WatchKind)(bits & (int)WatchKind.All);
+            set => bits = (bits & ~(int)WatchKind.All) | (int)value;
+        }
+
+        /// <summary>The order of registration among the entries of a split list.</summary>
+        public int Order
+        {
+            readonly get => bits >> KindBits;
+            set => bits = (value << KindBits) | (int)Kinds;
+        }
+    }
+
+    private struct EntryList()
+    {
+        public int First = None;
+        public int Last = None;
+    }
+
+    /// <summary>The entries of one path, in one unordered list for each combination of kinds.</summary>
+    private sealed class SplitList
+    {
+        public readonly EntryList[] ByKinds = [.. Enumerable.Repeat(new EntryList(), (int)WatchKind.All + 1)];
+        public int Count;
+        public int NextOrder;
+
+        /// <summary>Counts an entry, and orders it after all others.</summary>
+        public void Number(ref Entry entry)
+        {
+            entry.Order = NextOrder++;
+            Count++;
+        }
     }
 
     private sealed class WatchedPath(string path, int id)
     {
         public readonly string Path = path;
         public readonly int Id = id;
-        public int First = None;
-        public int Last = None;
+        public EntryList List = new();
+
+        // A flag fits into the object's padding, where a reference to the split list would not.
+        public bool IsSplit;
     }
 
     private sealed class Watcher(long id, int number)
