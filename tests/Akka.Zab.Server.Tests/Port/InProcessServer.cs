@@ -41,10 +41,19 @@ internal sealed class InProcessServer : IAsyncDisposable
             """);
         var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(server._folder, "data"), [], null, false));
         server.Plan = plan;
-        Observer.Starting.Value = server;
-        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), knownNodes ?? new KnownNodes());
+        await server.StartSystemAsync(knownNodes);
         return server;
     }
+
+    /// <summary>Starts an actor system on the server's data.</summary>
+    public async Task StartSystemAsync(KnownNodes? knownNodes = null)
+    {
+        Observer.Starting.Value = this;
+        _server = await ServerSystem.StartAsync(Plan, ClusterPlan.Of(Plan), knownNodes ?? new KnownNodes());
+    }
+
+    /// <summary>Stops the actor system, and keeps the data.</summary>
+    public Task StopSystemAsync() => Interlocked.Exchange(ref _server, null)?.StopAsync() ?? Task.CompletedTask;
 
     public Task ServingAsync() => Zab.Get(System).WhenServingAsync().WaitAsync(RawPeer.Timeout);
 
@@ -58,9 +67,8 @@ internal sealed class InProcessServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _server, null) is not { } server) return;
-        await server.StopAsync();
-        Directory.Delete(_folder, recursive: true);
+        await StopSystemAsync();
+        if (Directory.Exists(_folder)) Directory.Delete(_folder, recursive: true);
     }
 
     void Check(object happened)
