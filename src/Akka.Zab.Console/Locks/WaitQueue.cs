@@ -72,7 +72,11 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public static WaitQueue Of(string path, RecipeKind kind, IEnumerable<Contender> all)
     {
         var queue = InOrder(all);
-        var unsplit = new WaitQueue(path, kind, [], []) { All = [.. queue], UpgradeBlockers = FindUpgradeBlockers(queue) };
+        var unsplit = new WaitQueue(path, kind, [], [])
+        {
+            All = [.. queue],
+            UpgradeBlockers = FindUpgradeBlockers(queue),
+        };
         // One node of each mode stands for all earlier ones, which keeps a long queue linear.
         var earlier = new Dictionary<string, Contender>(StringComparer.Ordinal);
         var (holders, waiting) = (new List<Contender>(), new List<Contender>());
