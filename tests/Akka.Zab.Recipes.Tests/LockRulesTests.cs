@@ -86,9 +86,23 @@ public class LockRulesTests
         Assert.Equal(isRight, NodeTags.IsSortedRight(WaitingLine.Order([mine.Name, $"a__WRIT__{curator:D10}"]), mine, key));
     }
 
+    [Theory]
+    [InlineData("s1 u3 g4", "s1", false)]
+    [InlineData("s1 u2 s4 g5", "s4", false)]
+    [InlineData("u1 s2 g3", "s2", false)]
+    [InlineData("u1 u2 s3 s5 g6", "s5", false)]
+    [InlineData("u1 s3 g4", "s3", true)]
+    [InlineData("u1 u2 s4 s5 g6", "s5", true)]
+    [InlineData("x2 g3", "x2", false)]
+    public void An_upgrade_can_have_overtaken_only_readers_behind_a_gap(string text, string mine, bool expected) =>
+        Assert.Equal(expected, LockRules.MayBeOvertaken(Parse(text), Parse(mine)[0]));
+
+    private static List<WaitNode> Parse(string text) =>
+        [.. text.Split(' ').Select(static word => new WaitNode(word, Kind(word[0]), word[1] - '0'))];
+
     private static string? Waits(string text, string mine)
     {
-        var line = text.Split(' ').Select(static word => new WaitNode(word, Kind(word[0]), word[1] - '0')).ToList();
+        var line = Parse(text);
         return LockRules.SharedOrExclusive(line, line.Single(ticket => ticket.Name == mine))?.Name;
     }
 

@@ -33,6 +33,26 @@ internal static class LockRules
         _ => true,
     };
 
+    /// <summary>
+    /// True if a later upgrade may not wait for a node whose turn has come, because it has seen a writer before it.
+    /// </summary>
+    /// <remarks>
+    /// An upgrade certainly waits for the readers before its upgradeable node, and for those that follow that node
+    /// without a gap for a writer. While one of them exists, the upgrade is not granted, and will list the queue again.
+    /// </remarks>
+    public static bool MayBeOvertaken(IReadOnlyList<WaitNode> line, WaitNode mine)
+    {
+        if (mine.Kind != Shared) return false;
+        int? previous = null;
+        foreach (var node in line)
+        {
+            if (node.Kind is Exclusive or Upgrading || unchecked(node.Sequence - previous) > 1) break;
+            if (node.Kind == Shared && (previous is null || !node.IsForeignReader)) return false;
+            previous = node.Sequence;
+        }
+        return true;
+    }
+
     // Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers take an
     // upgradeable reader for a writer. A second upgrade waits for the first.
     private static WaitNode? LastInTheWay(IReadOnlyList<WaitNode> line, WaitNode mine)
