@@ -49,10 +49,10 @@ public sealed record CreateOptions
     /// </para>
     /// <para>
     /// With other modes the name is unchanged, and after reconnecting the client inspects the znode. An ephemeral znode
-    /// counts as created by this call if this session owns it; any other znode, if it is newer than the call, was never
-    /// modified and has the requested data. A concurrent create with identical data cannot be told apart, so put a
-    /// unique value in the data if that matters. If the znode has been modified, the outcome is unknown and the call
-    /// fails with <see cref="ConnectionLossException"/>.
+    /// counts as created by this call if this session owns it, so do not create one from two tasks at once. Any other
+    /// znode counts if it is newer than the call, was never modified and has the requested data. A concurrent create
+    /// with identical data cannot be told apart, so put a unique value in the data if that matters. If the znode has
+    /// been modified, the outcome is unknown and the call fails with <see cref="ConnectionLossException"/>.
     /// </para>
     /// </remarks>
     public bool Protected { get; init; }
