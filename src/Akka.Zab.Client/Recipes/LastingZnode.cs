@@ -83,8 +83,8 @@ internal sealed class LastingZnode(ZabClient zab, string path)
             if (stat.Version != (version ?? stat.Version)) return false;
             var query = new HistoryQuery(HistoryQueryKind.Tree, path, [null], Depth: 0);
             return await HistoryStream.ReadAsync(zab.Unordered, query, cancellationToken)
-                .AnyAsync(static record => record is PastZnode { Mode: CreateMode.Container }, cancellationToken)
-                .ConfigureAwait(false);
+                .FindAsync(static record => record is PastZnode { Mode: CreateMode.Container })
+                .ConfigureAwait(false) is not null;
         }
         catch (ZabException e) when (e.Error is not (ZabError.NoNode or ZabError.SessionExpired))
         {

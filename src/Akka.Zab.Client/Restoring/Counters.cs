@@ -29,10 +29,11 @@ internal readonly record struct Counters(int Version, int AclVersion, int Sequen
         ZabClient client, HistoryQuery query, Func<string, bool> isWanted, Dictionary<string, Counters> found,
         CancellationToken cancellationToken)
     {
-        var deleted = HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>();
+        var deleted = HistoryStream.ReadAsync(client, query, cancellationToken).Only<PastZnode>();
         string? hidden = null;
-        await foreach (var znode in deleted.Where(znode => isWanted(znode.Path)).ConfigureAwait(false))
+        await foreach (var znode in deleted.ConfigureAwait(false))
         {
+            if (!isWanted(znode.Path)) continue;
             if (znode.IsHidden) hidden ??= znode.Path;
             found[znode.Path] = found.GetValueOrDefault(znode.Path).Max(After(znode.Stat));
         }

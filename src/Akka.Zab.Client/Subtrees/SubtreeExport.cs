@@ -60,20 +60,23 @@ public sealed class SubtreeExport : IDisposable
 
         try
         {
-            return await CollectAsync(ReadCurrentStateAsync(client, path, cancellationToken)).ConfigureAwait(false);
+            var current = ReadCurrentStateAsync(client, path, cancellationToken);
+            return await CollectAsync(current, static znode => znode).ConfigureAwait(false);
         }
         catch (HistoryUnavailableException)
         {
             var found = SubtreeWalker.WalkAsync(client, path, WalkDetail.Data, skipsReserved: true, cancellationToken);
-            var walked = await CollectAsync(found.Select(Convert)).ConfigureAwait(false);
+            var walked = await CollectAsync(found, Convert).ConfigureAwait(false);
             walked.IsWalked = true;
             return walked;
         }
 
-        Task<SubtreeExport> CollectAsync(IAsyncEnumerable<ExportedZnode> source) => FillAsync(async znodes =>
+        Task<SubtreeExport> CollectAsync<T>(
+            IAsyncEnumerable<T> source, Func<T, ExportedZnode> convert) => FillAsync(async znodes =>
         {
-            await foreach (var znode in source.ConfigureAwait(false))
+            await foreach (var item in source.ConfigureAwait(false))
             {
+                var znode = convert(item);
                 if (!allowMaskedAcls && znode.Type != ZnodeType.Ephemeral && znode.Acl.Any(ImportAcls.IsMasked))
                 {
                     throw ZabException.For(ZabError.NoAuth, znode.Path)
@@ -133,7 +136,8 @@ public sealed class SubtreeExport : IDisposable
         ZabClient client, string path, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var query = new HistoryQuery(HistoryQueryKind.Tree, path, [null]);
-        await foreach (var znode in HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>().ConfigureAwait(false))
+        var znodes = HistoryStream.ReadAsync(client, query, cancellationToken).Only<PastZnode>();
+        await foreach (var znode in znodes.ConfigureAwait(false))
         {
             if (ZnodePath.IsReserved(znode.Path, client)) continue;
             yield return Convert(znode);
