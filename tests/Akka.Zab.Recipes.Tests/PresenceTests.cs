@@ -117,4 +117,17 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
             if (state.Stat is { } stat && stat.CreatedZxid > before.CreatedZxid) return state;
         throw new InvalidOperationException();
     }
+
+    [Fact]
+    public async Task A_presence_that_was_created_without_data_can_be_cleared()
+    {
+        var zab = await Client(Via.Wire);
+        await using var presence = new ZabPresence(_ => ValueTask.FromResult(zab), "/worker");
+        await presence.WhenThereAsync(Patient);
+
+        await presence.SetDataAsync([1], Patient);
+        await presence.SetDataAsync(null, Patient);
+
+        Assert.Empty((await zab.GetDataAsync("/worker")).Data!);
+    }
 }

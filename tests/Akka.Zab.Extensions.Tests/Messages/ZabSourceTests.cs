@@ -5,6 +5,7 @@ using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
 
@@ -82,6 +83,33 @@ public sealed class ZabSourceTests(OneServer server) : MessageTest(server), ICla
 
         Assert.Equal(ZabError.ChangesForgotten, Assert.IsType<ZabException>(failure).Error);
         Assert.InRange(received, 4096, 4200);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_quiet_stream_survives_a_reconnect_without_a_readable_root(bool isMissing)
+    {
+        var (time, output) = (new FakeTimeProvider(), Channel.CreateUnbounded<WatchEvent>());
+        if (!isMissing) await Other.CreateAsync("/app", [], acl: [new Acl(Permissions.Create, "world", "anyone")]);
+        await Other.CreateAsync("/busy", []);
+        var first = await ZabClient.ConnectAsync($"{Servers}/app", new ZabClientOptions { Time = time });
+        var feed = new ChangeFeed(
+            token => first.State == ConnectionState.Closed
+                ? ZabClient.ConnectAsync($"{Servers}/app", null, token)
+                : Task.FromResult(first),
+            "/orders", null, Sys.Log);
+        using var stop = new CancellationTokenSource(Timeout);
+        var running = feed.RunAsync(output.Writer, stop.Token);
+        await feed.Started;
+        await Task.WhenAll(Enumerable.Range(0, 26_000).Select(_ => Other.SetDataAsync("/busy", [])));
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        await first.SyncAsync();
+        await first.DisposeAsync();
+        await Other.CreateAsync("/app/orders", [], new CreateOptions { Parents = MissingParents.Create });
+
+        Assert.Equal("/orders", (await output.Reader.ReadAsync(stop.Token)).Path);
+        await stop.CancelAsync();
+        await running;
     }
 
     [Fact]
