@@ -70,6 +70,26 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     }
 
     [Theory, MemberData(nameof(Everywhere))]
+    public async Task A_worker_survives_the_deletion_of_its_item(Via via)
+    {
+        await using var sessions = Sessions(via);
+        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        var (mails, sent) = (new ZabQueue(sessions, "/queues/mails"), new List<string>());
+        await mails.EnqueueAsync(Bytes("withdrawn"), cancellation: ct);
+        await mails.EnqueueAsync(Bytes("letter"), cancellation: ct);
+        var zab = await sessions.GetAsync(ct);
+        var first = (await zab.GetChildrenAsync("/queues/mails/items")).Names.MinBy(static name => name[^10..]);
+
+        await RunWorkerAsync(mails, (mail, _) =>
+        {
+            sent.Add(Text(mail));
+            return sent.Count == 1 ? zab.DeleteAsync($"/queues/mails/items/{first}") : shutdown.CancelAsync();
+        }, shutdown.Token);
+
+        Assert.Equal(["withdrawn", "letter"], sent);
+    }
+
+    [Theory, MemberData(nameof(Everywhere))]
     public async Task First_in_first_out(Via via)
     {
         await using var sessions = Sessions(via);
@@ -139,9 +159,9 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
                 }
                 await item.AcknowledgeAsync();
             }
-            catch (Exception) when (!item.IsHeld)
+            catch (Exception e) when (!item.IsHeld || e is ZabException { Error: ZabError.NoNode })
             {
-                // An outage has interrupted the work.
+                // An outage has interrupted the work, or the item was deleted.
             }
         }
     }

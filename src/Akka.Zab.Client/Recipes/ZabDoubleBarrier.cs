@@ -21,7 +21,7 @@ public sealed class ZabDoubleBarrier
 
     /// <summary>Creates a party that ends with one session.</summary>
     /// <param name="zab">The client.</param>
-    /// <param name="path">A znode used only by this computation; use a new one for each run.</param>
+    /// <param name="path">A znode used only by this computation. Use a new one for each run, and delete it.</param>
     /// <param name="parties">The number of parties; at least 1, and the same for all.</param>
     /// <param name="name">
     /// The party's name: one path component. Objects with the same name count as one party, so a process that replaces
