@@ -30,6 +30,8 @@ internal sealed partial class ZabMemberService(
             serving.Forget();
             await Task.WhenAny(serving, watching).WaitAsync(options.StartTimeout, cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
+            // A failed member may have to stop the host, before other services start.
+            if (serving.IsFaulted) await watching.ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

@@ -80,6 +80,21 @@ public sealed class IsolatedApplicationTests : IAsyncLifetime
         await host.StopAsync();
     }
 
+    [Theory]
+    [InlineData("akka.actor.serialize-messages")]
+    [InlineData("akka.actor.serialize-creators")]
+    public async Task A_test_may_switch_on_what_a_member_refuses(string key)
+    {
+        using var host = await StartAsync(redirectsFirst: false, services => services
+            .AddAkka("orders", akka => akka.AddHocon($"{key} = on", HoconAddMode.Prepend).WithZabMember())
+            .AddZabClient());
+
+        var zab = await host.Services.GetRequiredService<IZabClientProvider>().GetAsync();
+
+        Assert.Equal("/a", (await zab.CreateAsync("/a", [])).Path);
+        await host.StopAsync();
+    }
+
     [Fact]
     public async Task Seed_nodes_that_are_not_servers_are_kept()
     {

@@ -27,6 +27,25 @@ public sealed class MemberSystemTests : IDisposable
         """,
         "akka.zab.members says that server 1 is at akka.tcp://zab@127.0.0.1:1, but this actor system is");
 
+    [Theory, InlineData("akka.actor.serialize-messages"), InlineData("akka.actor.serialize-creators")]
+    public async Task A_setting_that_serializes_local_objects_is_refused(string key) =>
+        await Refused($"{key} = on, akka.zab.members = []", $"A member cannot run with {key} = on");
+
+    [Fact]
+    public async Task A_wait_for_a_member_ends_when_it_stops()
+    {
+        using var ensemble = new LocalEnsemble();
+        ensemble.Start(1);
+        var member = Zab.Get(ensemble.Servers[1]);
+        var earlier = member.WhenServingAsync();
+
+        await ensemble.StopAsync(1);
+
+        foreach (var wait in (Task[])[earlier, member.WhenServingAsync()])
+            await Assert.ThrowsAsync<InvalidOperationException>(() => wait.WaitAsync(Remoting.End.Patience));
+        Assert.True(member.NotServing.IsCompleted);
+    }
+
     [Fact]
     public void Messages_that_arrive_before_the_member_starts_can_be_deserialized()
     {
