@@ -254,11 +254,11 @@ public sealed class MistakeTests(OneServer server) : IAsyncLifetime
         var clients = (await StartAsync()).GetRequiredService<IZabClientProvider>();
         using var cache = new RegistryCache(clients, static () => null, new(), TimeProvider.System, _log);
 
-        Assert.Empty((await cache.GetAsync(isRequired: true, default)).Services!);
+        Assert.Empty((await cache.GetAsync(isRequired: true, default)).State.Services!);
         await OneServer.UntilAsync(() => IsLogged("/services cannot be read"));
         await _zab.SetAclAsync("/services", Acl.Open);
 
-        await OneServer.UntilAsync(async () => (await cache.GetAsync(true, default)).Services!.Contains("a"));
+        await OneServer.UntilAsync(async () => (await cache.GetAsync(true, default)).State.Services!.Contains("a"));
     }
 
     private void Register(string address, TimeSpan interval) => _builder.Services.AddZabServiceRegistration((_, me) =>

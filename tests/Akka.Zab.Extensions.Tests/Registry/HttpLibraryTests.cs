@@ -55,6 +55,39 @@ public sealed class HttpLibraryTests(OneServer server) : IClassFixture<OneServer
     }
 
     [Fact]
+    public async Task A_gateway_with_the_forwarder_factory_follows_deployments()
+    {
+        var old = await RegisterAsync("orders", await StartInstanceAsync("old"));
+        var stock = await StartInstanceAsync("stock");
+        await RegisterAsync("stock", stock with { Healthy = false });
+        var builder = GatewayBuilder();
+        builder.Services.AddZabServiceDiscovery().AddServiceDiscoveryForwarderFactory();
+        builder.Services.AddReverseProxy().LoadFromConfig(builder.Configuration.GetSection("ReverseProxy"));
+        var gateway = builder.Build();
+        gateway.MapReverseProxy();
+        await ExpectAsync(await StartAsync(gateway), "orders", "old");
+
+        await RegisterAsync("orders", await StartInstanceAsync("new"));
+        await old.DisposeAsync();
+
+        await ExpectAsync(gateway, "orders", "new");
+        await ExpectAsync(gateway, "stock", "502");
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Only_a_host_with_YARP_delays_changes(bool hasYarp)
+    {
+        var builder = ClientBuilder();
+        builder.Services.AddZabServiceDiscovery();
+        if (hasYarp) builder.Services.AddReverseProxy();
+        var factories = (await StartAsync(builder.Build())).Services.GetServices<IServiceEndpointProviderFactory>();
+
+        var changes = factories.OfType<RegistryEndpointProviderFactory>().Single().Registry.Changes;
+
+        Assert.Equal(hasYarp, changes.IsDelayed);
+    }
+
+    [Fact]
     public async Task A_gateway_starts_without_the_servers()
     {
         await RegisterAsync("orders", await StartInstanceAsync("orders"));
@@ -115,16 +148,22 @@ public sealed class HttpLibraryTests(OneServer server) : IClassFixture<OneServer
         return builder;
     }
 
-    private Task<WebApplication> StartGatewayAsync()
+    private WebApplicationBuilder GatewayBuilder()
     {
         var builder = ClientBuilder();
-        builder.Services.ConfigureHttpClientDefaults(static http => http.AddServiceDiscovery());
         foreach (var name in (string[])["orders", "stock"])
         {
             builder.Configuration[$"ReverseProxy:Routes:{name}:ClusterId"] = name;
             builder.Configuration[$"ReverseProxy:Routes:{name}:Match:Path"] = $"/{name}";
             builder.Configuration[$"ReverseProxy:Clusters:{name}:Destinations:all:Address"] = $"http://{name}";
         }
+        return builder;
+    }
+
+    private Task<WebApplication> StartGatewayAsync()
+    {
+        var builder = GatewayBuilder();
+        builder.Services.ConfigureHttpClientDefaults(static http => http.AddServiceDiscovery());
 
         builder.Services.AddZabServiceDiscovery();
         builder.Services.AddReverseProxy()
