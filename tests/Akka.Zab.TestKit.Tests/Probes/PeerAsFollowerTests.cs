@@ -25,6 +25,22 @@ public class PeerAsFollowerTests
     }
 
     [Fact]
+    public void A_write_of_equal_content_answers_the_forwarded_one()
+    {
+        using var peer = Follower();
+        var (leader, refusal) = (peer.Server(3), new ErrorReply(ZabError.NodeExists));
+        peer.Client.Send(peer.Ref, CreateA);
+        peer.Client.Send(peer.Ref, CreateA);
+
+        leader.Send(new Proposal(T21, CreateA with { Data = [1] }));
+        leader.Send(new ForwardedReply(CreateA with { Data = [1] }, refusal));
+        leader.Send(new Commit(T21));
+
+        Assert.Equal("/a", peer.Client.ExpectMsg<CreatedReply>().Path);
+        peer.Client.ExpectMsg(refusal);
+    }
+
+    [Fact]
     public void A_refusal_reaches_the_client_after_the_earlier_proposals_are_committed()
     {
         using var peer = Follower();
