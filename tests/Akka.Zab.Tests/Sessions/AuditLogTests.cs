@@ -31,4 +31,24 @@ public sealed class AuditLogTests : ActorTest
         void Expect(string field) =>
             FishForMessage<Info>(entry => $"{entry.Message}".Contains(field, StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("CN=admin", "CN%3Dadmin", "CN=admin")]
+    [InlineData("CN=admin,O=Example", "CN%3Dadmin,O%3DExample", "CN=admin", "O=Example")]
+    [InlineData("CN=admin,O=Example", "CN=admin%2CO=Example", "CN=admin,O=Example")]
+    [InlineData(@"CN=admin \#1", "CN%3Dadmin #1", "CN=admin #1")]
+    [InlineData("CN=admin", "a=b", "a=b")]
+    public void Digest_logins_do_not_pass_for_the_superusers_certificate(
+        string subject, string logged, params string[] users)
+    {
+        var bus = new LoggingBus();
+        bus.SetLogLevel(LogLevel.InfoLevel);
+        bus.Subscribe(TestActor, typeof(Info));
+        var log = new BusLogging(bus, "audit", GetType(), DefaultLogMessageFormatter.Instance);
+        var who = Identities.Of([.. users.Select(static user => new Identity(Identities.Digest, $"{user}:hash"))]);
+
+        new AuditLog(log, "", subject).LogWrite(new Delete("/a"), DoneReply.Instance, 1, who, "127.0.0.1:5");
+
+        FishForMessage<Info>(entry => $"{entry.Message}".Contains($"\tuser={logged}\t", StringComparison.Ordinal));
+    }
 }

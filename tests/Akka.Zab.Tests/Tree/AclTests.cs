@@ -140,6 +140,10 @@ public class AclTests
     [InlineData("fe80::/10", "fe81::1", true)]
     [InlineData("fe80::/10", "::1", false)]
     [InlineData("0.0.0.0/0", "::1", false)]
+    [InlineData("127.000.000.010", "127.0.0.10", true)]
+    [InlineData("127.000.000.010", "127.0.0.8", false)]
+    [InlineData("010.009.000.000/016", "10.9.1.1", true)]
+    [InlineData("0x7f.0.0.0x010", "127.0.0.16", true)]
     public void An_address_is_matched_by_its_leading_bits(string range, string address, bool holds) =>
         Assert.Equal(holds, IpRange.Holds(range, address));
 

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 
-namespace Akka.Zab.Tree;
+namespace Akka.Zab.Client;
 
 /// <summary>Ids of the scheme <c>ip</c> in an ACL: an address, or an address and how many of its bits count.</summary>
-internal static class IpRange
+internal static partial class IpRange
 {
     private const int MaxBytes = 16;
 
@@ -47,10 +48,15 @@ internal static class IpRange
     private static bool TryParseAddress(ReadOnlySpan<char> text, out IPAddress address)
     {
         address = IPAddress.None;
+        // ZooKeeper reads a part with leading zeros as decimal, and .NET as octal.
+        if (!text.Contains(':') && Padding().IsMatch(text)) text = Padding().Replace(text.ToString(), "");
         if (!IPAddress.TryParse(text, out var parsed)
             || (parsed.AddressFamily == AddressFamily.InterNetwork && text.Count('.') != 3))
             return false;
         address = parsed;
         return true;
     }
+
+    [GeneratedRegex("(?<![^.])0+(?=[0-9])")]
+    private static partial Regex Padding();
 }
