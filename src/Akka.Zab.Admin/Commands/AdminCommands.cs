@@ -23,7 +23,7 @@ internal static class AdminCommands
         new("connections", ["cons"], FourLetterWord.Cons, ServerAnswers.Connections),
         new("dirs", [], FourLetterWord.Dirs, (server, json) => Lines(FourLetterWord.Dirs, server, ": ", json)),
         new("dump", [], FourLetterWord.Dump, SessionsAndWatches.Dump),
-        new("environment", ["env", "envi"], FourLetterWord.Envi, (server, json) => Lines(FourLetterWord.Envi, server, "=", json), false),
+        new("environment", ["env", "envi"], FourLetterWord.Envi, AddEnvironment, false),
         new("get_trace_mask", ["gtmk"], FourLetterWord.Gtmk, Nothing, false),
         new("hash", [], FourLetterWord.Hash, ServerAnswers.Hash),
         new("initial_configuration", ["icfg"], FourLetterWord.Conf, ServerAnswers.InitialConfiguration),
@@ -149,6 +149,15 @@ internal static class AdminCommands
     {
     }
 
+    static void AddEnvironment(ServerSnapshot server, JsonObject json) => AddTexts(EnvironmentAnswer.Text, json);
+
+    /// <summary>Adds lines of <c>NAME=VALUE</c> as text, because a host's name can look like a number.</summary>
+    internal static void AddTexts(string lines, JsonObject json)
+    {
+        foreach (var line in lines.Split('\n'))
+            if (line.Split('=', 2) is [var name, { Length: > 0 } value]) json[name] = value;
+    }
+
     /// <summary>Converts the lines of a four-letter word's reply to JSON properties, with numeric values as numbers.</summary>
     static void Lines(FourLetterWord word, ServerSnapshot server, string between, JsonObject json)
     {
@@ -157,7 +166,7 @@ internal static class AdminCommands
             if (line.Split(between, 2) is not [var name, var value] || value.Length == 0) continue;
             if (name.StartsWith("zk_", StringComparison.Ordinal)) name = name[3..];
             json[name] = long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) ? whole
-                : double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && name != "dotnet.version" ? real
+                : double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) ? real
                 : value;
         }
     }

@@ -32,6 +32,8 @@ internal sealed class AdminServer : IAsyncDisposable
 
     public HttpClient Http { get; }
 
+    public ActorSystem System => _system;
+
     /// <summary>The address of the client port.</summary>
     public string Clients => $"{ZooKeeperPort.Get(_system).Endpoint}";
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Akka.Zab.Admin.Commands;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
@@ -10,6 +11,16 @@ namespace Akka.Zab.Server.Tests.Admin;
 [Trait("Tier", "System")]
 public class CommandTests
 {
+    [Theory, InlineData("4821e7730915"), InlineData("0042")]
+    public void A_host_name_that_looks_like_a_number_stays_text(string name)
+    {
+        var json = new JsonObject();
+
+        AdminCommands.AddTexts($"Environment:\nhost.name={name}\n", json);
+
+        Assert.Equal($$"""{"host.name":"{{name}}"}""", json.ToJsonString());
+    }
+
     [Theory]
     [InlineData("configuration", "conf", "client_port", "tick_time", "server_id")]
     [InlineData("connections", "cons", "connections", "secure_connections")]

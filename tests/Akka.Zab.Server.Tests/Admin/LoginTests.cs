@@ -69,12 +69,31 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refused_client_is_logged_by_its_address_so_that_its_retries_count_as_one()
+    {
+        await using var server = await StartAsync("");
+        using var otherCa = new Authority("CN=Other");
+        using var untrusted = otherCa.Sign("CN=scraper");
+        var inbox = Actor.Inbox.Create(server.System);
+        server.System.EventStream.Subscribe(inbox.Receiver, typeof(Event.Warning));
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(server, "/metrics", certificate: untrusted));
+
+        var line = inbox.ReceiveWhere(static it => $"{it}".Contains("CN=scraper"), TimeSpan.FromSeconds(60));
+        Assert.Contains("A client from 127.0.0.1 was refused", $"{line}");
+    }
+
+    [Fact]
     public async Task A_certificate_has_the_role_of_its_subject()
     {
-        await using var server = await StartAsync("akka.zab.admin.roles.operate = [\"x509:CN=ops\"]");
+        await using var server = await StartAsync("""
+            akka.zab { admin.roles.operate = ["x509:CN=ops"], acl.super-certificate = "CN=admin \\#1" }
+            """);
         using var listed = _authority.Sign("CN=ops");
         using var other = _authority.Sign("CN=app");
+        using var super = _authority.Sign("CN=\"admin #1\"");
 
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/commands/srst", certificate: super));
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/commands/srst", certificate: listed));
         Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(server, "/commands/srst", certificate: other));
     }

@@ -19,6 +19,17 @@ public sealed class ZnodeAccessTests(SharedAdminServer shared)
     private readonly string _path = shared.NewPath();
 
     [Theory]
+    [InlineData("/?sequential", "0000000000"), InlineData("//?sequential", "0000000000"), InlineData("/a/", "a")]
+    public async Task A_slash_before_the_sequence_number_stays(string suffix, string child)
+    {
+        await shared.Root.CreateAsync(_path, []);
+
+        await shared.Server.SendAsync($"POST /znodes{_path}{suffix}", new { });
+
+        Assert.Equal([child], (await shared.Root.GetChildrenAsync(_path)).Names);
+    }
+
+    [Theory]
     [InlineData("", ""), InlineData("?sequential", "0000000000")]
     public async Task A_new_znode_gets_the_ACL_of_its_request(string query, string suffix)
     {
