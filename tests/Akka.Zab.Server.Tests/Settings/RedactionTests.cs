@@ -10,6 +10,9 @@ public class RedactionTests
     [InlineData("admin.users = \"bob:HASH\"", "(set, not shown)")]
     [InlineData("sasl.users = [{ name = bob, hash = HASH }]", "[{ name = bob, hash = (set, not shown) }]")]
     [InlineData("require-secret = on", "on")]
+    [InlineData("ensemble = geheim", "(set, not shown)")]
+    [InlineData("sasl.users = [{ name = bob, pasword = geheim }]", "[{ name = bob, pasword = (set, not shown) }]")]
+    [InlineData("members = [{ id = 1, key = geheim }]", "[{ id = 1, key = (set, not shown) }]")]
     public void Only_credentials_are_hidden(string setting, string shown)
     {
         var resolver = new HoconResolver(_ => null, _ => null);

@@ -37,6 +37,9 @@ internal sealed record ListSetting(Location Location, IReadOnlyList<Setting> Ele
 /// <param name="Items">The section's items, in file order.</param>
 internal sealed record SectionSetting(Location Location, OrderedDictionary<string, Setting> Items) : Setting(Location)
 {
+    /// <summary>True if a null came before this section, so that it replaces earlier ones.</summary>
+    public bool FollowsNull { get; init; }
+
     public static SectionSetting Empty(Location location) => new(location, new OrderedDictionary<string, Setting>(StringComparer.Ordinal));
 
     public override HoconValue ToAkka()
@@ -59,6 +62,7 @@ internal sealed record SectionSetting(Location Location, OrderedDictionary<strin
     /// <summary>Merges these settings over others. Sections are merged, and all other values are replaced.</summary>
     public SectionSetting Over(SectionSetting other)
     {
+        if (FollowsNull) return this;
         var items = new OrderedDictionary<string, Setting>(other.Items, StringComparer.Ordinal);
         foreach (var (name, item) in Items)
         {
@@ -66,6 +70,6 @@ internal sealed record SectionSetting(Location Location, OrderedDictionary<strin
                 ? section.Over(below)
                 : item;
         }
-        return new SectionSetting(other.Location, items);
+        return other with { Items = items };
     }
 }
