@@ -142,6 +142,57 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
         Assert.Equal(2, terminal.Output.Split("interrupted").Length);
     }
 
+    [ToolFact(Linux, "/usr/bin/script")]
+    public async Task Ctrl_C_stops_a_script_if_it_has_ended_the_program()
+    {
+        Assert.DoesNotContain("went on", await InterruptAsync("echo ready; exec sleep 120"));
+        Assert.NotNull(await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.Zero));
+    }
+
+    [ToolFact(Linux, "/usr/bin/script")]
+    public async Task Ctrl_C_stops_a_script_if_it_has_ended_the_wait()
+    {
+        await using var hold = await new ZabMutex(server.Client, _path).AcquireAsync();
+
+        Assert.DoesNotContain("went on", await InterruptAsync("true", waits: true));
+    }
+
+    [ToolFact(Linux, "/usr/bin/script")]
+    public async Task A_program_that_handles_Ctrl_C_keeps_its_exit_code() => Assert.Contains(
+        "went on after 130", await InterruptAsync("trap \"exit 130\" INT; echo ready; read line"));
+
+    [ToolFact(Linux)]
+    public async Task SIGINT_without_a_terminal_ends_the_wait_with_exit_code_1()
+    {
+        await using var hold = await new ZabMutex(server.Client, _path).AcquireAsync();
+        await using var zab = ZabProcess.StartScript(
+            server.Address, $"env --default-signal setsid -w sh -c 'echo pids $$; exec $ZAB lock {_path} -- true'");
+        await SomeoneWaitsAsync();
+
+        ZabProcess.Signal((await PidsAsync(zab))[0], "INT");
+
+        Assert.Equal(1, await zab.ExitAsync());
+    }
+
+    [ToolFact(Linux)]
+    public async Task Our_options_after_the_program_work_with_a_warning() => Assert.Matches(
+        "(?s)warning: .* --wait, --\\..*\na -b",
+        await server.RunAsync($"$ZAB lock {_path} echo a --wait 5 -- -b 2>&1"));
+
+    /// <summary>Presses Ctrl-C in a bash script that runs a program under the lock, and returns the output.</summary>
+    async Task<string> InterruptAsync(string program, bool waits = false)
+    {
+        await using var terminal = ZabProcess.StartScript(server.Address, $$"""
+            export PROGRAM='{{program}}' SHELL=/bin/bash
+            SCRIPT='$ZAB lock {{_path}} -- sh -c "$PROGRAM"; echo "went on after $?"'
+            exec env --default-signal script -qec "$SCRIPT" /dev/null
+            """);
+        await (waits ? SomeoneWaitsAsync() : terminal.LineAsync("ready"));
+        terminal.Type("\u0003");
+        await terminal.ExitAsync();
+        return terminal.Output;
+    }
+
     async Task KilledAsync()
     {
         await using var zab = Lock(Stubborn, "--session-timeout", "6");

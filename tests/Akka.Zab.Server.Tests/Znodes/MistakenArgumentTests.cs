@@ -55,6 +55,38 @@ public sealed class MistakenArgumentTests(ScriptServer server) : IClassFixture<S
         }
     }
 
+    [Theory]
+    [InlineData("-p true", "true")]
+    [InlineData("-p False", "False")]
+    [InlineData("-s true", "true")]
+    [InlineData("-sp false --tls false", "false")]
+    [InlineData("-p=true", "")]
+    [InlineData("-p true value", "value")]
+    [InlineData("-s false value", "value")]
+    [InlineData("--tls false", "")]
+    public async Task A_lone_boolean_after_a_flag_is_the_value(string words, string stored)
+    {
+        var (exitCode, output, _) = await RunAsync("create", [$"/{Guid.NewGuid():N}", .. words.Split(' ')]);
+
+        Assert.Equal(0, exitCode);
+        Assert.Equal(stored, Encoding.UTF8.GetString((await server.Client.GetDataAsync(output.Trim())).Data ?? []));
+    }
+
+    [Fact]
+    public void A_lone_false_after_the_sequential_flag_is_a_usage_error() => Assert.Contains(
+        "ambiguous",
+        Assert.Single(CommandLineParser.Parse(ZabCommand.Create(), ["create", "/a", "-s", "false"]).Errors).Message);
+
+    [Theory, InlineData("-h"), InlineData("-?"), InlineData("--help")]
+    public async Task A_help_option_after_the_program_of_a_lock_is_refused(string option)
+    {
+        var (exitCode, output, errors) = await RunAsync("lock", "/backup", "./dump", option, "db1");
+
+        Assert.Equal((2, ""), (exitCode, output));
+        Assert.Contains("\"--\"", errors);
+        Assert.Equal(0, (await RunAsync("lock", "/backup", option)).ExitCode);
+    }
+
     [ToolFact("/usr/bin/mkfifo")]
     [Trait("Tier", "System")]
     public async Task A_pipe_is_not_replaced_by_a_file()

@@ -46,7 +46,7 @@ internal sealed class LockedRun(string path, string[] program, TimeSpan killAfte
     /// <summary>The exit code of <c>zab lock</c>, and what it prints unless the program has ended under the lock.</summary>
     public (int ExitCode, string? Error) Explain(Message outcome) => outcome.Kind switch
     {
-        MessageKind.Exited => ((int)outcome.Value, null),
+        MessageKind.Exited or MessageKind.DiedOfInterrupt => ((int)outcome.Value, null),
         MessageKind.StartFailed => (
             outcome.Value == Libc.ENOENT ? ExitCode.NotFound : ExitCode.NotExecutable,
             $"{program[0]} cannot be run: {Marshal.GetPInvokeErrorMessage((int)outcome.Value).TrimEnd('.')}."),

@@ -60,6 +60,9 @@ internal enum MessageKind
 
     /// <summary>Not sent: the other process has closed the channel.</summary>
     Closed,
+
+    /// <summary>Outcome: as <see cref="Exited"/>, but SIGINT has ended the program.</summary>
+    DiedOfInterrupt,
 }
 
 /// <summary>The times that govern a program under a lock.</summary>

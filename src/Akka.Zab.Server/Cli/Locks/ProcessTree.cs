@@ -32,6 +32,9 @@ internal sealed class ProcessTree
     /// <summary>The child's exit code, 128 + n after signal n; null until it has been reaped.</summary>
     public int? ExitCode { get; private set; }
 
+    /// <summary>True if SIGINT has ended the child; false if the child has handled it, and exited.</summary>
+    public bool DiedOfInterrupt { get; private set; }
+
     /// <summary>Reaps the processes that have ended. Returns true if none is left.</summary>
     /// <param name="resumeChild">True to resume the child if it has been stopped.</param>
     public bool Reap(bool resumeChild = false)
@@ -43,6 +46,7 @@ internal sealed class ProcessTree
             var signal = status & 0x7f;
             if (signal == 0x7f) SignalChild(Libc.SIGCONT);
             else ExitCode = signal == 0 ? (status >> 8) & 0xff : 128 + signal;
+            DiedOfInterrupt = signal == Libc.SIGINT;
         }
         if (!_adoptsOrphans) return Members().Count == 0 && ExitCode is not null;
         return ExitCode is not null && (pid < 0 || (_unrelated.Count > 0 && Members().Count == 0));

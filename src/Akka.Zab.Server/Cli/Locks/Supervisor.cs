@@ -72,7 +72,9 @@ internal static class Supervisor
             return new(MessageKind.StartFailed, e.NativeErrorCode);
         }
         AwaitAll(channel, schedule, tree);
-        return new(schedule.Outcome(MonotonicClock.Now), tree.ExitCode!.Value);
+        var outcome = schedule.Outcome(MonotonicClock.Now);
+        if (outcome == MessageKind.Exited && tree.DiedOfInterrupt) outcome = MessageKind.DiedOfInterrupt;
+        return new(outcome, tree.ExitCode!.Value);
     }
 
     /// <summary>Starts the program. One that is not in the PATH is also looked for beside zab and in the working directory.</summary>
