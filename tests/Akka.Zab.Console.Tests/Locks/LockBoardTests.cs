@@ -25,6 +25,35 @@ public sealed class LockBoardTests
     }
 
     [Theory]
+    [InlineData(0), InlineData(1), InlineData(2)]
+    public void A_lease_whose_permit_was_deleted_is_the_holder(int waiter)
+    {
+        var scene = new Scene().Sequential("/pool/leases", 1, $"shared-{new string('5', 32)}-of1-");
+        if (waiter > 0)
+        {
+            scene.Sequential("/pool/given", waiter, $"shared-{scene.NewId}-of1-");
+            var id = scene.NewId;
+            scene.Enqueue("/pool/locks", waiter, Library.Zab).Sequential("/pool/leases", waiter, $"shared-{id}-of1-");
+        }
+
+        var queue = Assert.Single(scene.Board().Queues);
+
+        Assert.Equal(1, Assert.Single(queue.Holders).Session);
+        Assert.StartsWith("/pool/leases/shared-555", queue.Holders[0].Znode);
+        Assert.Equal(waiter > 0 ? [waiter] : [], queue.Waiting.Select(static one => one.Session));
+    }
+
+    [Fact]
+    public void A_lease_with_another_id_than_its_permit_is_not_counted_twice()
+    {
+        var scene = new Scene();
+        scene.Sequential("/pool/given", 1, $"shared-{scene.NewId}-of2-");
+        scene.Sequential("/pool/leases", 1, $"shared-{scene.NewId}-of2-");
+
+        Assert.StartsWith("/pool/given/", Assert.Single(Assert.Single(scene.Board().Queues).Holders).Znode);
+    }
+
+    [Theory]
     [InlineData("__party__")]
     [InlineData("-worker-1")]
     public void A_party_lists_its_members_by_identifier(string suffix)

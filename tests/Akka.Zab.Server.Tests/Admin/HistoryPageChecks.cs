@@ -30,6 +30,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
         await ThePastTreeIsReadOnlyAsync();
         await UndoRestoresOrRefusesAsync(zab);
         await PointsAreChosenAndCheckedAsync();
+        await TheCreatorIsNotCalledTheLastWriterAsync(zab);
     }
 
     /// <summary>Opens the pages that need the history, and expects the reason why there is none.</summary>
@@ -178,6 +179,18 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
     {
         await Undo.ClickAsync();
         await Button("Undo the change").ClickAsync();
+    }
+
+    async Task TheCreatorIsNotCalledTheLastWriterAsync(ZabClient zab)
+    {
+        var before = (await zab.CreateAsync("/fresh", null)).Stat.CreatedZxid;
+        await zab.CreateAsync("/fresh/limit", Bytes("10"));
+        await zab.SetDataAsync("/fresh/limit", Bytes("99999"));
+
+        await OpenAsync($"history?since=0x{before:x}&path=/fresh/limit");
+
+        await Expect(page.Locator("#diff .foot-note"))
+            .ToContainTextAsync(new Regex(@"Created\s+at .*Its data was set again", RegexOptions.Singleline));
     }
 
     async Task OpenAsync(string link)

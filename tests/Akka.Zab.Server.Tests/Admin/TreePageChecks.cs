@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
 using Microsoft.Playwright;
@@ -30,6 +31,7 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await checks.TheAclIsEditedAsync();
         await checks.OnlyThePreviewIsDeletedAsync();
         await checks.AContainerIsNotCalledPersistentAsync();
+        await checks.TwoQuickClicksCreateOneZnodeAsync();
     }
 
     /// <summary>Checks that a server with <c>acl.inherit</c> does not call a new child open.</summary>
@@ -243,6 +245,22 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         }
         await Expect(Editor).ToHaveCountAsync(0);
         return await zab.GetDataAsync(Path);
+    }
+
+    async Task TwoQuickClicksCreateOneZnodeAsync()
+    {
+        await zab.CreateAsync("/clicks", null);
+        await page.GotoAsync($"{address}tree?at=/clicks");
+        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+        await Button("New child…").ClickAsync();
+        await page.GetByLabel("Append a sequence number").CheckAsync();
+        await Expect(Button("Create")).ToBeEnabledAsync();
+
+        await Button("Create").EvaluateAsync("button => { button.click(); button.click(); }");
+
+        await Expect(Dialog).ToHaveCountAsync(0);
+        await Expect(page).ToHaveURLAsync(new Regex("000000000"));
+        Assert.Single((await zab.GetChildrenAsync("/clicks", ReadConsistency.Linearizable)).Names);
     }
 
     async Task ChooseAsync(byte[] data)
