@@ -6,16 +6,22 @@ namespace Akka.Zab.Server.Cli;
 /// <summary><c>zab check</c>: validates a settings file without starting a server.</summary>
 internal static class CheckCommand
 {
+    const string Details = """
+        Errors give exit code 1. With reconfig = on, it also looks for published client addresses in the server's
+        history or scheduled backups.
+        """;
+
     public static Command Create()
     {
         var file = new Argument<string>("file") { Description = "Settings file of the server: HOCON, or a zoo.cfg." };
         var data = ServerCommand.DataOption();
         var sets = ServerCommand.SetOption();
-        var command = new Command(
+        var command = new DetailedCommand(
             "check",
             "Validates a settings file and shows the resulting configuration. Starts no server and changes no data. "
             + $"Tries a configured database for at most {DatabaseCheck.TimeoutSeconds} s. One that cannot be used is "
-            + "only a warning, with exit code 0, because the file may be meant for another machine.")
+            + "only a warning, with exit code 0, because the file may be meant for another machine.",
+            Details)
         {
             file, data, sets,
         };

@@ -10,12 +10,31 @@ namespace Akka.Zab.Server.Cli;
 /// <summary><c>zab members</c>: shows and changes the membership of a running ensemble.</summary>
 internal static class MembersCommand
 {
+    const string Details = """
+        With --akka, it shows one server's view. It opens a session, so it needs a leader. A member is
+        unreachable if the cluster or that server misses its heartbeats. Without a cluster, the list is empty and
+        the exit code 0. A chroot has no effect.
+
+        It needs the permission that lists sessions: the role read in akka.zab.admin.roles, or dump in
+        akka.zab.four-letter-words. The superuser has that role. By default, so do clients with a certificate, and
+        those on a loopback address, as with 'zab dev'. After 'zab init', use admin/env.sh or env.ps1.
+
+        JSON: an array of members with address, roles, status and reachable.
+        """;
+
+    const string AddDetails = """
+        The suffix ;HOST:PORT publishes a client address, with which Curator replaces its connection string.
+        """;
+
+    const string RemoveDetails = "An id that is not a member gets a warning, and the command still succeeds.";
+
     const string Config = "/zookeeper/config";
 
-    public static Command Create() => AkkaMembersOption.AddTo(new(
+    public static Command Create() => AkkaMembersOption.AddTo(new DetailedCommand(
         "members",
         "Shows or changes the members of a running ensemble. A change needs akka.zab.reconfig = on, and write "
-        + $"permission on {Config}, which the superuser has.\n{LoginAdvice.Superuser}")
+        + $"permission on {Config}, which the superuser has.\n{LoginAdvice.Superuser}",
+        Details)
     {
         List(), Add(), Remove(), Set(), Unpublish(),
     });
@@ -42,7 +61,8 @@ internal static class MembersCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var version = VersionOption();
-        var command = new Command("add", "Adds servers, or changes the role or the address of members.")
+        var command = new DetailedCommand(
+            "add", "Adds servers, or changes the role or the address of members.", AddDetails)
         {
             servers, version,
         };
@@ -59,7 +79,9 @@ internal static class MembersCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var version = VersionOption();
-        var command = new Command("remove", "Removes servers. A leader that is removed transfers leadership first.") { ids, version };
+        var command = new DetailedCommand(
+            "remove", "Removes servers. A leader that is removed transfers leadership first.",
+            RemoveDetails) { ids, version };
         return Ready(command, session, parsed => async client => Print(
             await RemoveAsync(client, parsed.GetRequiredValue(ids), Version(parsed.GetValue(version)))));
     }

@@ -8,15 +8,28 @@ namespace Akka.Zab.Server.Cli.Backups;
 /// <summary><c>zab backup</c>.</summary>
 internal static class BackupCommand
 {
+    const string Details = """
+        A znode whose ACL has a password hash also needs ADMIN permission. The file gets mode 0600, and its folder
+        needs room for both the old and the new one. An old file with a later zxid than the ensemble's is kept as
+        FILE.ZXID, because the ensemble may have lost its data.
+
+        The server keeps the saved state in memory meanwhile. It sends two backups at a time, except to the
+        superuser, and can drop one that is not read for 30 s. The command fails without a leader, or if the server
+        sends nothing for 15 s.
+
+        JSON: as for 'zab verify'.
+        """;
+
     public static Command Create()
     {
         var session = new EnsembleSession();
         var file = new Argument<string>("FILE") { Description = "File to write. An existing one is replaced only by a complete, verified backup." };
         var json = JsonOutput.Option();
-        var command = new Command(
+        var command = new DetailedCommand(
             "backup",
             "Saves one consistent state of a running ensemble to a file. Needs permission to read every znode, which the superuser has.\n"
-            + "Example: zab backup zab.backup --servers zab1:2181,zab2:2181") { file, json };
+            + "Example: zab backup zab.backup --servers zab1:2181,zab2:2181",
+            Details) { file, json };
         foreach (var option in session.Options) command.Options.Add(option);
         command.SetAction(async (parsed, _) =>
         {

@@ -11,6 +11,22 @@ namespace Akka.Zab.Server.Cli.Backups;
 /// <summary><c>zab restore</c>.</summary>
 internal sealed class RestoreCommand
 {
+    const string Details = """
+        It needs memory for the tree. It uses the scheduled backups of any server that has the point; give the
+        subfolder server-ID to choose one. It avoids a damaged file if others lead to the same zxid.
+
+        A time after the last recorded write gives the latest point, with a warning. A restore of the latest point
+        also warns if the server later ran outside the quorum, if another server's subfolder has later writes, or if
+        only one server's backups are there and they end over five minutes ago. A server's record of being in the
+        quorum lags by up to two minutes.
+
+        If the data's epoch is up to 10 ahead of the clock's, 2 epochs are skipped. If it is further ahead, the
+        command skips 10,000 and warns. The option --epoch-jump counts from the data's last epoch. A jump to more
+        than about 8 million above the clock's epoch is refused.
+
+        JSON: source, at, zxid, time, zone, znodes, ephemerals, sessions, firstEpoch, warnings.
+        """;
+
     const string SourceDescription =
         "File from 'zab backup' or /commands/snapshot, folder of scheduled backups, or a stopped server's history folder.";
 
@@ -34,6 +50,7 @@ internal sealed class RestoreCommand
             "restore",
             $"Restores an ensemble from a backup, into the empty data folder of one of its servers. {StoppedServer.Effects} {StoppedServer.Precondition}\n"
             + "Example: zab restore --at 10m /var/backups/zab --config zab.conf",
+            Details,
             [restore._at, .. restore._jump.Options, restore._json]);
         command.Arguments.Add(restore._source);
         command.SetAction((parsed, _) => restore.RunAsync(parsed));

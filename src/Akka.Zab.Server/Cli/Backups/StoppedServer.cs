@@ -50,9 +50,9 @@ internal sealed class StoppedServer
     }
 
     /// <summary>Creates a command with its own options, followed by the settings options.</summary>
-    public Command Command(string name, string description, params Option[] options)
+    public Command Command(string name, string description, string details, params Option[] options)
     {
-        var command = new Command(name, description);
+        var command = new DetailedCommand(name, description, details);
         foreach (var option in (Option[])[.. options, _config, _data, _sets]) command.Options.Add(option);
         return command;
     }

@@ -9,6 +9,17 @@ namespace Akka.Zab.Server.Cli.Backups;
 /// <summary><c>zab verify</c>.</summary>
 internal static class VerifyCommand
 {
+    const string Details = """
+        Any damage gives exit code 1. In a stopped server's data folder, it also checks both databases, every row of
+        the journal and the snapshot. That needs memory for the tree, and room in TMPDIR for the databases. If the
+        server runs or uses PostgreSQL, it checks only the history, and fails without one.
+
+        JSON of a file: file, format, zxid (hexadecimal), time (null in format 1), bytes, znodes.
+
+        JSON of a folder: folder, damage, warnings, ranges (folder, firstZxid, firstTime, lastZxid, lastTime) and
+        databases, which is intact, damaged or unchecked for a data folder, and otherwise null.
+        """;
+
     public static Command Create()
     {
         var source = new Argument<string>("SOURCE")
@@ -16,10 +27,11 @@ internal static class VerifyCommand
             Description = "A backup file, a folder of scheduled backups, or a server's history or data folder.",
         };
         var json = JsonOutput.Option();
-        var command = new Command(
+        var command = new DetailedCommand(
             "verify",
             "Checks a backup, and prints its zxid, time, size and number of znodes. For a folder, prints the ranges that can be restored. "
-            + "Needs no server.\nExample: zab verify zab.backup") { source, json };
+            + "Needs no server.\nExample: zab verify zab.backup",
+            Details) { source, json };
         command.SetAction(parsed =>
         {
             var (path, asJson) = (parsed.GetRequiredValue(source), parsed.GetValue(json));

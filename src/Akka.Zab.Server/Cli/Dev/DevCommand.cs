@@ -5,6 +5,11 @@ namespace Akka.Zab.Server.Cli.Dev;
 /// <summary><c>zab dev</c>: an ensemble of processes on this machine.</summary>
 internal static class DevCommand
 {
+    const string Details = """
+        It prints "ready:" and the client addresses once every server serves. A server whose HTTP port is in use
+        runs without it. While a server of an earlier ensemble runs, --fresh deletes nothing.
+        """;
+
     public static Command Create()
     {
         var servers = new Option<int>("--servers")
@@ -30,7 +35,8 @@ internal static class DevCommand
         var noRestart = new Option<bool>("--no-restart") { Description = "Do not restart a server that exits." };
         var sets = ServerCommand.SetOption();
         var untilInputEnds = ServerCommand.UntilInputEndsOption();
-        var command = new Command("dev", "Runs an ensemble of several server processes on this machine, until Ctrl-C.")
+        var command = new DetailedCommand(
+            "dev", "Runs an ensemble of several server processes on this machine, until Ctrl-C.", Details)
         {
             servers, data, clientPort, akkaPort, httpPort, fresh, noRestart, sets, untilInputEnds,
         };

@@ -9,6 +9,18 @@ namespace Akka.Zab.Server.Cli.History;
 /// <summary><c>zab history</c>. The table goes to standard output, and the remarks on it to standard error.</summary>
 internal static class HistoryCommand
 {
+    const string Details = """
+        The znode need not exist any more. If the history starts after --since, it lists what it has and warns. The
+        operation autoDelete means that the ensemble removed a container or TTL znode. For a time that a clock
+        change made ambiguous, it lists the widest period that the time can mean.
+
+        ZooKeeper's clients delete a subtree in many transactions. The suggested undo covers all of a session's
+        deletes there, unless another of its writes or a pause of 30 s separates them. A second suggestion includes
+        the deletes of the 15 minutes before.
+
+        JSON: changes, more, oldest, zone, any warning, and deletions with the point undoTo.
+        """;
+
     const int DefaultLimit = 100;
 
     public static Command Create()
@@ -23,7 +35,7 @@ internal static class HistoryCommand
         });
         var command = new ZnodeCommand(
             "history", "Lists who changed or deleted a znode, newest first, and says how to bring back what was deleted.",
-            "zab history -R /config --since 1h", new EnsembleSession { ReadsHistory = true });
+            "zab history -R /config --since 1h", Details, new EnsembleSession { ReadsHistory = true });
         foreach (var option in new Option[] { recursive, since, until, limit }) command.Command.Options.Add(option);
         return command.Reads((client, request, stop) => ListAsync(
             client,

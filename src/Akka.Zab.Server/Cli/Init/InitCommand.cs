@@ -6,6 +6,11 @@ namespace Akka.Zab.Server.Cli.Init;
 /// <summary><c>zab init</c>.</summary>
 internal sealed class InitCommand
 {
+    const string Details = """
+        It connects to nothing. An application's certificate has the subject CN=NAME. With loopback addresses, the
+        servers get consecutive ports. Without --seed-nodes-for, they join no Akka cluster.
+        """;
+
     static readonly SetupPorts _ports = new();
     static readonly SetupFolders _folders = new();
 
@@ -37,10 +42,11 @@ internal sealed class InitCommand
     public static Command Create()
     {
         var init = new InitCommand();
-        var command = new Command(
+        var command = new DetailedCommand(
             "init",
             "Writes a production set-up: settings, a secret, a private CA with certificates, a superuser, HTTPS and scheduled backups.\n"
-            + "Example: zab init zab1.example.com zab2.example.com zab3.example.com")
+            + "Example: zab init zab1.example.com zab2.example.com zab3.example.com",
+            Details)
         {
             init._hosts, init._out, init._name, init._clients, init._days, init._akkaPort, init._clientPort, init._httpPort,
             init._config, init._data, init._backups, init._seedNodesFor,

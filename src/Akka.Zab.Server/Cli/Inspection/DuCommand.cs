@@ -10,11 +10,17 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// <summary><c>zab du</c>: the largest subtrees of a running ensemble.</summary>
 internal static class DuCommand
 {
+    const string Details = """
+        It reads every znode's stat, with at most 256 requests in flight. Under writes, the result is not one
+        consistent state. A subtree that you may not read counts as one znode, and gives exit code 1.
+        """;
+
     public static Command Create()
     {
         var depth = Count("--depth", "Rank subtrees down to this many levels below the path. Deeper znodes still count.", 2);
         var top = Count("--top", "How many subtrees each ranking shows.", 10);
-        var command = new ZnodeCommand("du", "Shows the largest subtrees, by znodes and by bytes of data.", "zab du / --depth 3");
+        var command = new ZnodeCommand(
+            "du", "Shows the largest subtrees, by znodes and by bytes of data.", "zab du / --depth 3", Details);
         command.Command.Options.Add(depth);
         command.Command.Options.Add(top);
         return command.Reads(async (client, request, stop) =>

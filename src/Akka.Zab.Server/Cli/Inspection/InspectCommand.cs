@@ -16,6 +16,22 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// <summary><c>zab inspect</c>: reads a stopped server's data folder or a backup without changing it.</summary>
 internal static class InspectCommand
 {
+    const string Details = """
+        Without options, it prints a summary. Damage gives exit code 1; a journal is then shown up to its first bad
+        row.
+
+        It needs memory for the tree, and room in TMPDIR for a copy of the databases. The server cannot start while
+        they are copied. Scheduled backups and the history are read in place, also while the server runs. It cannot
+        read PostgreSQL, other files or tables than the default ones, or ZooKeeper's data.
+
+        The journal reaches back at least to the last snapshot; the subfolder history has earlier transactions.
+        Their times are in UTC. Values are cut after 60 characters, except in JSON, which has one transaction per
+        line. Session passwords and the hashes in ACLs are never printed, but secrets in a znode's data are.
+
+        The journal records each commit with a later write, so the last transactions are marked UNCOMMITTED even if
+        clients saw them succeed. The tree includes them.
+        """;
+
     sealed record Request(string Source, bool Transactions, string? List, string? Get, HistoryPoint? At, bool Json);
 
     public static Command Create()
@@ -26,8 +42,11 @@ internal static class InspectCommand
         var get = new Option<string?>("--get") { Description = "Print the data of a znode.", HelpName = "path" };
         var at = PointOptions.Option("--at", "With --ls or --get, read this point from the history or the scheduled backups.");
         var json = JsonOutput.Option();
-        var command = new Command(
-            "inspect", "Reads a stopped server's data folder or a backup without changing it. Example: zab inspect /var/lib/zab --ls /config")
+        var command = new DetailedCommand(
+            "inspect",
+            "Reads a stopped server's data folder or a backup without changing it. "
+            + "Example: zab inspect /var/lib/zab --ls /config",
+            Details)
         {
             source, transactions, list, get, at, json,
         };

@@ -10,10 +10,26 @@ namespace Akka.Zab.Server.Cli.Locks;
 /// <summary><c>zab locks</c>: who holds and who waits for the locks in a subtree.</summary>
 internal static class LocksCommand
 {
+    private const string Details = """
+        To free a lock, stop its holder: the lock passes on when that session ends. If you cannot, delete the
+        holder's znode with 'zab delete ZNODE'. The risk is two holders at once: the next waiter starts immediately,
+        while the old holder may still be working, and may never notice. Only fencing tokens protect against that.
+
+        It recognizes the recipes of Akka.Zab, Curator and kazoo, but no other locks, such as Patroni's leader key.
+        An age counts from the request, so a holder's includes its wait.
+        The console's Sessions page has each session's address.
+
+        It walks the whole subtree, and can miss a lock that changes hands meanwhile. If ACLs hide znodes, it lists
+        the other locks and gives exit code 1.
+
+        JSON: unreadablePaths, and locks with path, name, kind, permits, holders and waiters. Each holder and waiter
+        has client, process, session, znode, mode, since and ageMs.
+        """;
+
     public static Command Create() => new ZnodeCommand(
         "locks",
         "Lists the locks, elections, semaphores and leases at and below a path, with holders, ages and waiters.",
-        "zab locks /orders").FromRootByDefault().Reads(static async (client, request, stop) =>
+        "zab locks /orders", Details).FromRootByDefault().Reads(static async (client, request, stop) =>
         {
             var (queues, unreadable) = await new LockSurvey(client, stop).ReadAsync(request.Path);
             var now = DateTimeOffset.UtcNow;

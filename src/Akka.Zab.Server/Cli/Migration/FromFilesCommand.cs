@@ -13,6 +13,14 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <summary><c>zab migrate from-files</c>.</summary>
 internal sealed class FromFilesCommand
 {
+    const string Details = """
+        A missing log, a damaged record or a different digest is refused, and the data folder stays as it was. A
+        different digest is only a warning if later ones agree, if a write to the root explains it, or if the JVM
+        hashed the paths in another charset.
+
+        JSON: as for 'zab migrate check'. After an import, also data, firstEpoch and next.
+        """;
+
     readonly SourceOptions _sources = new();
     readonly StoppedServer _server = new();
     readonly Option<bool> _json = JsonOutput.Option();
@@ -26,6 +34,7 @@ internal sealed class FromFilesCommand
             + "It also completes the copy of a 'zab migrate follow' that has ended. "
             + "Run it for every server, before any of them starts. ZooKeeper's files are not changed.\n"
             + "Example: zab migrate from-files zoo.cfg --config zoo.cfg --data /var/lib/zab",
+            Details,
             import._json));
         command.SetAction((parsed, _) => import.RunAsync(parsed));
         return command;

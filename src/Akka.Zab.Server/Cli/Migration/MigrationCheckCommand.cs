@@ -8,6 +8,18 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <summary><c>zab migrate check</c>.</summary>
 internal sealed class MigrationCheckCommand
 {
+    const string Details = """
+        Errors give exit code 1, and prevent an import. They are: an invalid setting, a tree above memory.max-tree,
+        a value or list of children above client-port.max-reply, and a znode whose ACL admits nobody, not even a
+        superuser.
+
+        JSON: source, sources, snapshot, transactions, digestChecked, zxid, znodes, ephemerals, sessions, treeBytes,
+        findings (level, topic, text).
+
+        The topics are settings, client-port, protection, container, local-sessions, memory, value-size, child-list,
+        sasl, x509, digest, acl-scheme, superuser, ttl, quota, session-timeout and source.
+        """;
+
     readonly SourceOptions _sources = new();
     readonly Option<string[]> _sets = ServerCommand.SetOption();
     readonly Option<bool> _json = JsonOutput.Option();
@@ -21,10 +33,11 @@ internal sealed class MigrationCheckCommand
     public static Command Create()
     {
         var check = new MigrationCheckCommand();
-        var command = check._sources.AddTo(new Command(
+        var command = check._sources.AddTo(new DetailedCommand(
             "check",
             "Reports what in ZooKeeper's settings and data needs a setting here, or has no counterpart. Changes nothing.\n"
-            + "Example: zab migrate check /etc/zookeeper/conf/zoo.cfg")
+            + "Example: zab migrate check /etc/zookeeper/conf/zoo.cfg",
+            Details)
         {
             check._config, check._sets, check._json,
         });

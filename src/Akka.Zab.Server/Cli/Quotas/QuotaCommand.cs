@@ -11,7 +11,41 @@ namespace Akka.Zab.Server.Cli.Quotas;
 /// <summary><c>zab quota</c>: shows and changes the limits of subtrees.</summary>
 internal static class QuotaCommand
 {
-    public static Command Create() => new("quota", "Shows or changes the limits on the size of subtrees.") { Set(), Get(), List(), Delete() };
+    const string Details = """
+        These are the quotas of zkCli's setquota. The commands do not work with a chroot.
+
+        By default, whoever may read a znode may change its quota. To prevent that, run 'zab acl set -R
+        /zookeeper/quota auth::cdrwa' as the superuser.
+
+        A new quota copies the ACL of /zookeeper/quota, with world:anyone replaced by those who may read the limited
+        znode. Quotas that zkCli creates are open to everyone, so they reveal the path.
+        """;
+
+    const string SetDetails = """
+        The znode must exist. The value none removes a limit. A soft limit is not logged if there is a hard limit of
+        the same kind.
+
+        After a refused write, zab, the HTTP port and ZabClient report the usage, unless you use a chroot or may not
+        read the quota.
+
+        JSON: as for 'zab quota get'.
+        """;
+
+    const string GetDetails = """
+        The exit code is 1 if the znode has no quota of its own.
+
+        JSON: path, count, bytes. The last two have used, soft and hard; null means no limit.
+        """;
+
+    const string ListDetails = """
+        It lists a quota only if you may read its znode and that znode's ancestors. JSON: an array of the objects of
+        'zab quota get'.
+        """;
+
+    const string DeleteDetails = "The quotas of descendants stay. Deleting a znode does not remove its quota.";
+
+    public static Command Create() => new DetailedCommand(
+        "quota", "Shows or changes the limits on the size of subtrees.", Details) { Set(), Get(), List(), Delete() };
 
     static Command Set()
     {
@@ -20,7 +54,9 @@ internal static class QuotaCommand
         var hardCount = Limit("--hard-count", "-N", "Hard limit on the number of znodes. Enforced only with akka.zab.enforce-quota = on.");
         var hardBytes = Limit("--hard-bytes", "-B", "Hard limit on the bytes of data.");
         Option<long?>[] limits = [count, bytes, hardCount, hardBytes];
-        var command = new ZnodeCommand("set", "Sets the given limits of a subtree, and keeps its others.", "zab quota set /app --hard-count 1000");
+        var command = new ZnodeCommand(
+            "set", "Sets the given limits of a subtree, and keeps its others.", "zab quota set /app --hard-count 1000",
+            SetDetails);
         foreach (var limit in limits) command.Command.Options.Add(limit);
         command.Command.Validators.Add(result =>
         {
@@ -38,10 +74,12 @@ internal static class QuotaCommand
         });
     }
 
-    static Command Get() => new ZnodeCommand("get", "Prints the limits and the usage of a subtree.", "zab quota get /app")
+    static Command Get() => new ZnodeCommand(
+        "get", "Prints the limits and the usage of a subtree.", "zab quota get /app", GetDetails)
         .Reads(async (client, request, stop) => Print(await (await QuotaStore.OpenAsync(client, stop)).GetAsync(request.Path), request.Json));
 
-    static Command Delete() => new ZnodeCommand("delete", "Removes all limits of a subtree.", "zab quota delete /app")
+    static Command Delete() => new ZnodeCommand(
+        "delete", "Removes all limits of a subtree.", "zab quota delete /app", DeleteDetails)
         .Deletes(async (client, request, stop) =>
             await (await QuotaStore.OpenAsync(client, stop)).DeleteAsync(request.Path));
 
@@ -49,7 +87,8 @@ internal static class QuotaCommand
     {
         var session = new EnsembleSession();
         var json = JsonOutput.Option();
-        var command = new Command("list", "Prints the limits and the usage of all subtrees that you may read.") { json };
+        var command = new DetailedCommand(
+            "list", "Prints the limits and the usage of all subtrees that you may read.", ListDetails) { json };
         foreach (var option in session.Options) command.Options.Add(option);
         command.SetAction((parsed, stop) => session.RunAsync(
             parsed,

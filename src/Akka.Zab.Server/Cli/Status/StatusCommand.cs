@@ -9,6 +9,22 @@ namespace Akka.Zab.Server.Cli;
 /// <summary><c>zab status</c>: prints the diagnosis and each server's state, or whether one can stop.</summary>
 internal static class StatusCommand
 {
+    const string Details = """
+        It uses the four-letter words srvr, mntr and diag, so it needs no leader and no login. A server is
+        unreachable after 2 s, or 5 s with TLS. Latency is the minimum, average and maximum in milliseconds.
+
+        Scripts should use --can-write or --can-stop. Without them, the exit code is 1 only if no server answers, a
+        journal is stalled, or the servers belong to different ensembles. A server with a stalled journal does not
+        count for --can-stop.
+
+        JSON of a server: server, role, serving, and where they apply id, error and journalStalledSeconds. One that
+        serves adds epoch, zxid, sessions, connections, outstanding, znodes, latencyMinMs, latencyAverageMs,
+        latencyMaxMs and version.
+
+        JSON with --can-write: canWrite (null if unknown), reason, findings (kind, servers, text), servers. With
+        --can-stop: canStop, reason, servers.
+        """;
+
     public static Command Create()
     {
         var connection = new ConnectionOptions();
@@ -25,7 +41,8 @@ internal static class StatusCommand
         {
             Description = "Print JSON: an array of servers. With --can-write, an object that also has the findings.",
         };
-        var command = new Command("status", "Says what is wrong with the ensemble, and shows each server's state.")
+        var command = new DetailedCommand(
+            "status", "Says what is wrong with the ensemble, and shows each server's state.", Details)
         {
             canWrite, canStop, json,
         };

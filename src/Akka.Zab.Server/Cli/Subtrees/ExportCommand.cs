@@ -11,6 +11,13 @@ namespace Akka.Zab.Server.Cli.Subtrees;
 /// <summary><c>zab export</c>.</summary>
 internal static class ExportCommand
 {
+    const string Details = """
+        It needs READ permission on every znode, and ADMIN on those with a digest ACL. An existing file is replaced
+        only by a complete export. With --output, --json applies to the summary.
+
+        A large subtree is kept in TMPDIR. With --from, the whole backup is loaded into memory.
+        """;
+
     public static Command Create()
     {
         var session = new EnsembleSession();
@@ -28,9 +35,10 @@ internal static class ExportCommand
             Description = "Accept digest ids that are masked for lack of ADMIN permission. The result cannot be imported.",
         };
         var json = JsonOutput.Option();
-        var command = new Command(
+        var command = new DetailedCommand(
             "export",
-            "Writes a subtree as JSON, with its data, ACLs and znode types. Example: zab export /config -o config.json") { path, output, from, at, masked, json };
+            "Writes a subtree as JSON, with its data, ACLs and znode types. Example: zab export /config -o config.json",
+            Details) { path, output, from, at, masked, json };
         foreach (var option in session.Options) command.Options.Add(option);
 
         command.SetAction(async (parsed, stop) =>

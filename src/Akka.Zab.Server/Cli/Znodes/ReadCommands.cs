@@ -13,10 +13,30 @@ namespace Akka.Zab.Server.Cli.Znodes;
 /// <summary><c>zab get</c>, <c>ls</c>, <c>stat</c> and <c>watch</c>.</summary>
 internal static class ReadCommands
 {
+    const string GetDetails = """
+        The data is printed byte for byte, with a line break only on a terminal. JSON has the data and the stat.
+        """;
+
+    const string ListDetails = """
+        With --values, each descendant has one line: its path, a tab and its whole value. Control characters are
+        escaped, and binary data shows as its size; JSON has the exact data. Subtrees that you may not read are
+        left out, with exit code 1.
+        """;
+
+    const string WatchDetails = """
+        It shows the latest state, so a short-lived znode, or a value that is soon replaced, can be skipped. Use
+        'zab history' to list every change.
+
+        The znode need not exist yet. Znodes below one that you may not read are left out. Ctrl-C gives exit code 0,
+        and an expired session 1. On Windows, an idle watch does not notice a closed pipe.
+
+        JSON: one object per line, with change (created, set or deleted), path, the new data and version.
+        """;
+
     public static Command Get()
     {
         var at = AtOption.Create();
-        var command = new ZnodeCommand("get", "Prints the data of a znode.", "zab get /config");
+        var command = new ZnodeCommand("get", "Prints the data of a znode.", "zab get /config", GetDetails);
         command.Command.Options.Add(at);
         return command.Reads(async (client, request, stop) =>
         {
@@ -44,7 +64,7 @@ internal static class ReadCommands
         var recursive = new Option<bool>("--recursive", "-R") { Description = "List all descendants, with their full paths." };
         var values = new Option<bool>("--values") { Description = "Print each value after its path. Implies -R." };
         var at = AtOption.Create();
-        var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services");
+        var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services", ListDetails);
         command.Command.Options.Add(recursive);
         command.Command.Options.Add(values);
         command.Command.Options.Add(at);
@@ -73,7 +93,8 @@ internal static class ReadCommands
 
     public static Command Watch() => new ZnodeCommand(
         "watch", "Prints a znode and its descendants, then their changes, until Ctrl-C, a closed pipe or the end of "
-        + "the session.", "zab watch /config")
+        + "the session.", "zab watch /config",
+        WatchDetails)
         .Follows(async (client, request, stop) =>
         {
             var visibility = new WatchVisibility(client, request.Path);

@@ -9,6 +9,15 @@ namespace Akka.Zab.Server.Cli.Znodes;
 /// <summary><c>zab set</c>.</summary>
 internal sealed class SetCommand
 {
+    private const string Details = """
+        Unless it follows --, a value is refused with exit code 2 if it is nearly an option of set or create, or
+        looks like one for reading input, such as --stdin or --file. Other options are stored, with a warning.
+
+        With -p, new znodes get the ACL that 'zab create -p' gives. With --version-is, the znode must exist.
+
+        If empty standard input replaces data, a warning has the undo command. JSON has the new stat.
+        """;
+
     private readonly Option<int> _version = WriteCommands.VersionOption();
     private readonly ValueArgument _value = new(isRequired: true);
 
@@ -23,7 +32,7 @@ internal sealed class SetCommand
     {
         var set = new SetCommand();
         var command = new ZnodeCommand(
-            "set", "Sets the data of a znode.", "zab set -p /config/port 8081",
+            "set", "Sets the data of a znode.", "zab set -p /config/port 8081", Details,
             new EnsembleSession { UsesDefaultAcl = true });
         command.Command.Options.Add(set._parents);
         command.Command.Options.Add(set._version);

@@ -15,11 +15,13 @@ internal sealed class ZnodeCommand
     /// <param name="name">Its name.</param>
     /// <param name="description">What it does.</param>
     /// <param name="example">An example command line.</param>
+    /// <param name="details">The end of its own help.</param>
     /// <param name="session">Its session; null for an ordinary one.</param>
-    public ZnodeCommand(string name, string description, string example, EnsembleSession? session = null)
+    public ZnodeCommand(
+        string name, string description, string example, string details = "", EnsembleSession? session = null)
     {
         _session = session ?? new EnsembleSession();
-        Command = new Command(name, $"{description} Example: {example}") { _path };
+        Command = new DetailedCommand(name, $"{description} Example: {example}", details) { _path };
     }
 
     public Command Command { get; }

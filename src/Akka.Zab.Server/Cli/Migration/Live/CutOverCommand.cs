@@ -8,6 +8,28 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <summary><c>zab migrate cut-over</c>: the operator's side of a <see cref="CutOver"/>.</summary>
 internal sealed class CutOverCommand
 {
+    const string Details = """
+        ZooKeeper cannot commit if no voter answers on its election port, and too many are stopped for a quorum. A
+        voter is stopped if its port was open and now refuses connections. A failed probe is repeated for 10 s, or
+        without limit if you give --wait but not --yes. ZooKeeper logs a warning for each probe.
+
+        It asks before it continues with a different digest, or without final logs. Old and new voters are paired in
+        the order of their ids. A folder's logs are final in these cases:
+
+        1. A ZooKeeper process on this Linux machine used the folder while 'follow' ran.
+
+        2. No such process is visible, but a zoo.cfg names the folder, and its server has a local address.
+
+        3. No such process is visible, but the log grew with the leader's three times during --wait.
+
+        4. The last log was copied after 'follow' saw ZooKeeper stop.
+
+        Logs that end before the leader's last transaction count only in case 1, or in case 2 if they grew as in
+        case 3 or that server was down throughout.
+
+        A repeated cut-over exits with 0 only while the folder's server runs and ZooKeeper is not seen.
+        """;
+
     const string NextSteps = """
         Keep every ZooKeeper server stopped, and disable its service.
         'zab migrate follow' now runs this server. Replace it by 'zab server' when convenient, one server at a time.
@@ -29,10 +51,11 @@ internal sealed class CutOverCommand
     public static Command Create()
     {
         var cutOver = new CutOverCommand();
-        var command = cutOver._sources.AddTo(new Command(
+        var command = cutOver._sources.AddTo(new DetailedCommand(
             "cut-over",
             "Makes the 'zab migrate follow' on this machine take over from ZooKeeper, once that can no longer commit. Run it for every new server.\n"
-            + "Example: zab migrate cut-over --data /var/lib/zab --wait")
+            + "Example: zab migrate cut-over --data /var/lib/zab --wait",
+            Details)
         {
             cutOver._data, cutOver._config, cutOver._wait, cutOver._assumed, cutOver._yes,
         });

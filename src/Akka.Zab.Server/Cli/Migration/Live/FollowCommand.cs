@@ -8,6 +8,14 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <summary><c>zab migrate follow</c>.</summary>
 internal static class FollowCommand
 {
+    const string Details = """
+        It prints its state every 10 s. The lag counts announced transactions that are not on this disk yet. Digests
+        cover paths, data and stats, and are compared at every write.
+
+        For quorum TLS, the zoo.cfg needs sslQuorum=true, and the location and password of ssl.quorum.keyStore and
+        ssl.quorum.trustStore.
+        """;
+
     const string Example = "zk1:2888,zk2:2888,zk3:2888";
 
     public static Command Create()
@@ -18,11 +26,12 @@ internal static class FollowCommand
             Description = "ZooKeeper's zoo.cfg, for its quorum TLS settings and its logs. Default: --config, if that is a zoo.cfg.",
             HelpName = "FILE",
         };
-        var command = new Command(
+        var command = new DetailedCommand(
             "follow",
             "Copies a running ZooKeeper into one new server, and keeps the copy up to date. It only reads from ZooKeeper. "
             + "Run it for every new server; after 'zab migrate cut-over' it continues as that server.\n"
-            + $"Example: zab migrate follow {Example} --config zoo.cfg --data /var/lib/zab")
+            + $"Example: zab migrate follow {Example} --config zoo.cfg --data /var/lib/zab",
+            Details)
         {
             servers,
         };
