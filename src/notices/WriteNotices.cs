@@ -11,7 +11,7 @@ using Microsoft.Build.Utilities;
 
 /// <summary>
 /// Lists the packages that a program ships, with their copyrights, licences and notices. MSBuild compiles this task
-/// against .NET Standard 2.0.
+/// against .NET Standard 2.0. It does not see notices that are only in a package's source repository.
 /// </summary>
 public sealed class WriteNotices : Task
 {
