@@ -18,21 +18,23 @@ public sealed class DevSmokeTests : IDisposable
     [Fact]
     public async Task Zab_dev_starts_three_servers_that_replicate_a_write_and_stop_cleanly()
     {
-        var clientPort = FreePorts.InARow(3);
+        var (clientPort, akkaPort) = (FreePorts.InARow(3), FreePorts.InARow(3));
         string[] servers = [.. Enumerable.Range(clientPort, 3).Select(port => $"127.0.0.1:{port}")];
         using var dev = ZabProcess.CommandFor(
         [
             "dev", "--data", _folder, "--client-port", $"{clientPort}", "--http-port", "0",
-            "--akka-port", $"{FreePorts.InARow(3)}",
+            "--akka-port", $"{akkaPort}", "--set", "akka.zab.system-name=orders",
             .. Settings.SelectMany(setting => (string[])["--set", setting]),
         ]).Start();
         var errors = dev.StandardError.ReadToEndAsync();
         try
         {
-            string? line;
-            do line = await dev.StandardOutput.ReadLineAsync().WaitAsync(_timeout);
-            while (line?.StartsWith("ready: ", StringComparison.Ordinal) == false);
-            Assert.Equal($"ready: {string.Join(',', servers)}", line ?? await errors);
+            List<string?> lines = [];
+            do lines.Add(await dev.StandardOutput.ReadLineAsync().WaitAsync(_timeout));
+            while (lines[^1]?.StartsWith("ready: ", StringComparison.Ordinal) == false);
+            Assert.Equal($"ready: {string.Join(',', servers)}", lines[^1] ?? await errors);
+            foreach (var port in Enumerable.Range(akkaPort, 3))
+                Assert.Contains($"akka.tcp://orders@127.0.0.1:{port}", string.Concat(lines));
 
             await using (var writer = await ZabClient.ConnectAsync(servers[0])) await writer.CreateAsync("/a", [1]);
             foreach (var server in servers[1..])

@@ -43,6 +43,7 @@ internal sealed class DevEnsemble(DevOptions options)
             if (options.AdminPort != 0) SayHttp();
             foreach (var server in _servers) server.Start();
             Say($"{options.Servers} servers on {DevOptions.Host}, data in {options.Data}");
+            foreach (var server in _servers) Say($"Akka address of server {server.Id}: {server.AkkaAddress}");
             var tasks = new List<Task> { WatchAsync(stop.Token) };
             foreach (var server in _servers) tasks.Add(KeepAsync(server, stop.Token));
             await (await Task.WhenAny(Task.WhenAll(tasks), Failed(tasks)));
