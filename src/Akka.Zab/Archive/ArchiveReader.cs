@@ -306,7 +306,7 @@ internal sealed class ArchiveReader
         {
             EnsembleId = end.EnsembleId,
             Doubt = clock is { IsCutOff: true } ? "its server then ran outside the quorum"
-                : clock?.LastZxid > end.Zxid ? $"it lacks the transactions up to {Zxid.Text(clock.LastZxid)}"
+                : clock?.LastZxid > end.Zxid ? $"it lacks the transactions up to at least {Zxid.Text(clock.LastZxid)}"
                 : hasLaterBase && end.EnsembleId != 0 ? "it does not record whether its server stayed in the quorum"
                 : null,
         };
