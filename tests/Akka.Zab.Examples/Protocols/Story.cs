@@ -12,6 +12,7 @@ public abstract class Story() : ActorTest(InVirtualTime)
     private const string InVirtualTime = """
         akka.loglevel = OFF
         akka.stdout-loglevel = OFF
+        akka.loggers = [] # the TestKit's logger prints dead letters at any level
         akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
         akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
         akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
@@ -24,7 +25,7 @@ public abstract class Story() : ActorTest(InVirtualTime)
 }
 
 /// <summary>Durable state, which outlives its actor.</summary>
-internal sealed class Disk<T>(T content)
+internal sealed class Disk<T>(T content, Action<T>? written = null)
 {
     private bool hasPower = true;
 
@@ -42,6 +43,7 @@ internal sealed class Disk<T>(T content)
         }
 
         Content = content;
+        written?.Invoke(content);
     }
 }
 
