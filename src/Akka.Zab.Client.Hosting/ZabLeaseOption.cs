@@ -10,8 +10,8 @@ namespace Akka.Zab.Hosting;
 /// LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() }</c>.
 /// </summary>
 /// <remarks>
-/// Requires either <c>WithZabClient</c> or <c>WithZabMember</c>. Its settings, such as <c>path</c>, are in the HOCON
-/// section <c>akka.zab-lease</c>.
+/// Requires <c>WithZabClient</c>, <c>WithZabSeedNodes</c> or <c>WithZabMember</c>. Its settings, such as <c>path</c>,
+/// are in the HOCON section <c>akka.zab-lease</c>.
 /// </remarks>
 public sealed class ZabLeaseOption : LeaseOptionBase
 {

@@ -23,7 +23,6 @@ internal sealed class Shop : ReceiveActor, IWithTimers
         Receive<Status.Failure>(
             failure => failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException,
             failure => zab.Tell(failure.State));   // repeats the request until an outage is over
-
         Receive<Status.Failure>(failure => Console.WriteLine($"the price cannot be read: {failure.Cause.Message}"));
         Receive<Sell>(sell =>
         {

@@ -15,20 +15,19 @@ internal static class ReadmeTable
     private static readonly Line[] Lines =
     [
         new("get", "Pipelined reads per second, on loopback"),
-        new("mixed", "Pipelined requests per second, 90 % reads"),
         new("set", "Pipelined writes per second, on loopback"),
-        new("fleet-join-ms", "10,000 sessions connect", " s", Scale: 0.001),
         new("gap", "Writes pause when the leader is killed", " ms"),
         new("freeze", $"Writes pause when it freezes ({BackOff})", " s", Scale: 0.001),
         new("follower-3-10ms", "One write through a follower, 10 ms round trip", " ms"),
         new("ext4-one", "One write on loopback, ext4 with a journal", " ms"),
-        new("disk-1ms-16", "Writes of 16 clients per second, simulated 1 ms disks"),
         new("disk-1ms-4k", "Writes of 4 KB per second, simulated 1 ms disks"),
-        new("fleet-tls-resident", "A server's memory, with 10,000 TLS sessions across three servers", " MiB"),
         new("idle-10min-cpu", "An idle server's share of a core, after ten minutes", " %"),
     ];
 
-    public static bool Has(string key) => Lines.Any(line => line.Key == key);
+    /// <summary>The manual's other main rows, which the group measures too.</summary>
+    private static readonly string[] Others = ["mixed", "fleet-join-ms", "disk-1ms-16", "fleet-tls-resident"];
+
+    public static bool Has(string key) => Lines.Any(line => line.Key == key) || Others.Contains(key);
 
     /// <exception cref="InvalidOperationException">A row lacks samples. The others are printed.</exception>
     public static void Print(Samples samples)
@@ -40,7 +39,7 @@ internal static class ReadmeTable
         Console.WriteLine($"| | {string.Join(" | ", headings)} |");
         Console.WriteLine($"|---|{string.Concat(systems.Select(static _ => "---:|"))}");
         var byMissing = Lines.ToLookup(
-            line => systems.Any(system => IsExpected(line, system) && !IsMeasured(line, system)));
+            line => systems.Any(system => samples.Of(system, line.Key).Length == 0));
         foreach (var line in byMissing[false])
             Console.WriteLine($"| {line.Label} | {string.Join(" | ", systems.Select(system => Cell(line, system)))} |");
 
@@ -49,23 +48,16 @@ internal static class ReadmeTable
         if (byMissing[true].Select(static line => line.Key).ToArray() is [_, ..] missing)
             throw new InvalidOperationException($"Samples are missing for these rows: {string.Join(", ", missing)}.");
 
-        bool IsMeasured(Line line, string system) => samples.Of(system, line.Key).Length > 0;
-
         string Cell(Line line, string system)
         {
-            if (!IsMeasured(line, system))
-                return "fixed heap";
             var (shown, best) = (Median(line, system), Median(line, samples.Best(line.Key, systems)));
-            var isTie = systems.All(other => !IsMeasured(line, other) || Median(line, other) == best);
+            var isTie = systems.All(other => Median(line, other) == best);
             return (shown == best && !isTie ? $"**{shown}**" : shown) + samples.Mark(line.Key, system);
         }
 
         string Median(Line line, string system) =>
             TwoDigits(Samples.Median(samples.Of(system, line.Key)) * line.Scale) + line.Unit;
     }
-
-    private static bool IsExpected(Line line, string system) =>
-        system != ZooKeeperEnsemble.Tuned || !Row.Named(line.Key).IsMemory;
 
     /// <summary>Rounds to two significant digits, because the turns differ by more than the third.</summary>
     private static string TwoDigits(double value)

@@ -119,6 +119,7 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
             Receive<Status.Failure>(
                 failure => failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException,
                 failure => zab.Tell(failure.State));
+            Receive<Status.Failure>(failure => Console.WriteLine($"/config cannot be read: {failure.Cause.Message}"));
 
             void Apply(byte[]? data) => observer.Tell(data);
         }

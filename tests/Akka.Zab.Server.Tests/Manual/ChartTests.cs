@@ -80,7 +80,7 @@ public sealed class ChartTests : IDisposable
             "readme-table", ["Akka.Zab\tfreeze\t2000", "ZooKeeper\tfreeze\t1500", "Akka.Zab\tget\t40"]);
 
         Assert.Contains("| 2.0 s | **1.5 s** |", output, StringComparison.Ordinal);
-        Assert.Contains("missing for these rows: get, mixed, set,", output, StringComparison.Ordinal);
+        Assert.Contains("missing for these rows: get, set,", output, StringComparison.Ordinal);
         Assert.Equal(2, exitCode);
     }
 
@@ -101,16 +101,15 @@ public sealed class ChartTests : IDisposable
     }
 
     [Fact]
-    public async Task The_readme_table_needs_the_tuned_ZooKeeper_except_for_memory()
+    public async Task The_readme_table_needs_the_tuned_ZooKeeper()
     {
-        string[] rows = ["get", "set", "fleet-tls-resident"];
+        string[] rows = ["get", "set"];
 
         var (_, output) = await RunAsync(
             "readme-table",
             [.. rows.Select(row => $"Akka.Zab\t{row}\t40\nZooKeeper\t{row}\t10"), "tuned ZooKeeper\tget\t20"]);
 
-        Assert.Contains("| 40 MiB | **10 MiB** | fixed heap |", output, StringComparison.Ordinal);
-        Assert.Contains("missing for these rows: mixed, set,", output, StringComparison.Ordinal);
+        Assert.Contains("missing for these rows: set,", output, StringComparison.Ordinal);
     }
 
     [Theory]
