@@ -1,15 +1,19 @@
 namespace Akka.Zab.Server.Tests.Examples;
 
-public class ExampleConfigurationTests
+[Collection(EnvironmentVariable.Collection)]
+[CollectionDefinition(EnvironmentVariable.Collection, DisableParallelization = true)]
+public sealed class ExampleConfigurationTests : IDisposable
 {
+    const string Secret = "2b5bc1ed7f9243f62e5456aebdf86774", Hash = "3YeXU05ek4GIDyXQWHSDX/EPujo=";
+
     // sasl.conf and production.conf require these variables.
-    static ExampleConfigurationTests()
-    {
-        foreach (var name in new[] { "ZAB_APP_HASH", "ZAB_ADMIN_HASH", "ZAB_SERVER_SECRET" })
-            Environment.SetEnvironmentVariable(name, "2b5bc1ed7f9243f62e5456aebdf86774");
-        Environment.SetEnvironmentVariable("ZAB_ADMIN_DIGEST", "admin:3YeXU05ek4GIDyXQWHSDX/EPujo=");
-        Environment.SetEnvironmentVariable("ZAB_PROMETHEUS_DIGEST", "prometheus:3YeXU05ek4GIDyXQWHSDX/EPujo=");
-    }
+    readonly List<EnvironmentVariable> _variables =
+    [
+        new("ZAB_APP_HASH", Secret), new("ZAB_ADMIN_HASH", Secret), new("ZAB_SERVER_SECRET", Secret),
+        new("ZAB_ADMIN_DIGEST", $"admin:{Hash}"), new("ZAB_PROMETHEUS_DIGEST", $"prometheus:{Hash}"),
+    ];
+
+    public void Dispose() => _variables.ForEach(static variable => variable.Dispose());
 
     public static TheoryData<string> Examples => [.. Directory.GetFiles(Repository.Hocon, "*.conf").Select(f => Path.GetFileName(f)!)];
 

@@ -55,15 +55,8 @@ public class InputTests
     public void A_variable_may_be_lowercase()
     {
         Assert.Equal(7, FolderOfFiles.Read(Input("lowercase-variable.conf")).Settings.ServerId);
-        Environment.SetEnvironmentVariable("zab_id", "9");
-        try
-        {
-            Assert.Equal(9, FolderOfFiles.Read(Input("lowercase-variable.conf")).Settings.ServerId);
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable("zab_id", null);
-        }
+        using var variable = new EnvironmentVariable("zab_id", "9");
+        Assert.Equal(9, FolderOfFiles.Read(Input("lowercase-variable.conf")).Settings.ServerId);
     }
 
     [Fact]

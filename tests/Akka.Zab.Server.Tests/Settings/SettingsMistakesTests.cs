@@ -221,15 +221,8 @@ public sealed class SettingsMistakesTests : IDisposable
     [Fact]
     public void A_trailing_line_break_is_removed_from_a_variable()
     {
-        Environment.SetEnvironmentVariable("ZAB_TEST_SECRET", "super:hash\r\n");
-        try
-        {
-            var file = _files.Write("zab.conf", "akka.zab.acl.super-digest = ${ZAB_TEST_SECRET}");
-            Assert.Equal("super:hash", FolderOfFiles.Read(file).Settings.Sessions.SuperDigest);
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable("ZAB_TEST_SECRET", null);
-        }
+        using var variable = new EnvironmentVariable("ZAB_TEST_SECRET", "super:hash\r\n");
+        var file = _files.Write("zab.conf", "akka.zab.acl.super-digest = ${ZAB_TEST_SECRET}");
+        Assert.Equal("super:hash", FolderOfFiles.Read(file).Settings.Sessions.SuperDigest);
     }
 }

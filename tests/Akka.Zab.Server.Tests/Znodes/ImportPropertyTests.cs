@@ -12,13 +12,11 @@ namespace Akka.Zab.Server.Tests.Znodes;
 /// Random deployments with <c>zab import</c>, and the ways back that it prints. ZAB_IMPORT_SEEDS runs more seeds. No
 /// other test runs meanwhile, because this one sets ZAB_SERVERS.
 /// </summary>
-[Trait("Tier", "System"), Collection(nameof(ImportPropertyTests))]
-[CollectionDefinition(nameof(ImportPropertyTests), DisableParallelization = true)]
+[Trait("Tier", "System"), Collection(EnvironmentVariable.Collection)]
 public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Variable = "ZAB_SERVERS";
 
-    private readonly string? _original = Environment.GetEnvironmentVariable(Variable);
     private readonly HashSet<string> _reached = [];
     private readonly Server _server = new();
     private ZabClient _super = null!;
@@ -39,7 +37,6 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
 
     public async Task DisposeAsync()
     {
-        Environment.SetEnvironmentVariable(Variable, _original);
         await _super.DisposeAsync();
         await _server.DisposeAsync();
     }
@@ -182,7 +179,7 @@ public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifeti
     private async Task<(int? Code, string Text)> RunAsync(
         string servers, string[] arguments, Action<string>? printed = null, CancellationToken stop = default)
     {
-        Environment.SetEnvironmentVariable(Variable, servers);
+        using var variable = new EnvironmentVariable(Variable, servers);
         var text = new StringBuilder();
         try
         {

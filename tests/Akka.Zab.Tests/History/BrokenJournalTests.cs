@@ -168,11 +168,7 @@ public sealed class BrokenJournalTests : IDisposable
         supervisor.ExpectNoMsg(TimeSpan.Zero);
     }
 
-    public void Dispose()
-    {
-        SqliteConnection.ClearAllPools();
-        Directory.Delete(folder, recursive: true);
-    }
+    public void Dispose() => DatabaseFolder.Delete(folder);
 
     private string DataSource => $"Data Source={Path.Combine(folder, "journal.db")}";
 

@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
-using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
 
@@ -27,8 +26,7 @@ public abstract class JournalTestKit : IDisposable
 
     public void Dispose()
     {
-        SqliteConnection.ClearAllPools();
-        Directory.Delete(Folder, recursive: true);
+        DatabaseFolder.Delete(Folder);
         GC.SuppressFinalize(this);
     }
 

@@ -77,7 +77,7 @@ public sealed class SqliteJournalTests : JournalTestKit
                     FROM journal ORDER BY ordering
                     """),
             ]);
-            SqliteConnection.ClearAllPools();
+            DatabaseFolder.Close(Folder);
             foreach (var file in Directory.GetFiles(Folder))
                 File.Delete(file);
         }
@@ -144,7 +144,7 @@ public sealed class SqliteJournalTests : JournalTestKit
             CreateExclusiveFile();
         using (var theirs = Open(PlugIn.Sql))
             theirs.Write(1, new EpochAccepted(1));
-        SqliteConnection.ClearAllPools();
+        DatabaseFolder.Close(Folder);
         Assert.Equal(3, Ask("SELECT name FROM pragma_index_list('journal')").Count);
 
         using var own = Open(PlugIn.Own);
@@ -267,7 +267,7 @@ public sealed class SqliteJournalTests : JournalTestKit
         using var journal = Open(PlugIn.Own);
         journal.Sys.EventStream.Subscribe(journal.TestActor, typeof(Warning));
         // The file can only be locked if no other connection is open, including pooled ones.
-        SqliteConnection.ClearAllPools();
+        DatabaseFolder.Close(Folder);
         using (var other = new SqliteConnection(DataSource))
         {
             other.Open();

@@ -4,7 +4,6 @@ using Akka.Persistence;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
-using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
 
@@ -18,11 +17,7 @@ public sealed class SqliteSnapshotsTests : IDisposable
 
     private string File => Path.Combine(folder, "snapshots.db");
 
-    public void Dispose()
-    {
-        SqliteConnection.ClearAllPools();
-        Directory.Delete(folder, recursive: true);
-    }
+    public void Dispose() => DatabaseFolder.Delete(folder);
 
     [Theory]
     [InlineData(PlugIn.Own, PlugIn.Sql)]
@@ -73,7 +68,7 @@ public sealed class SqliteSnapshotsTests : IDisposable
                 store.Save("a", 1, 10);
             var rows = Ask("SELECT sql FROM sqlite_master ORDER BY name").Concat(Ask(
                 "SELECT persistence_id, sequence_number, created, typeof(created), hex(snapshot), manifest, serializer_id FROM snapshot"));
-            SqliteConnection.ClearAllPools();
+            DatabaseFolder.Close(folder);
             foreach (var file in Directory.GetFiles(folder))
                 System.IO.File.Delete(file);
             return string.Join('\n', rows);
