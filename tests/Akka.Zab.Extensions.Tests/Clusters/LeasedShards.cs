@@ -43,7 +43,7 @@ internal static class LeasedShards
         ThreadPool.GetMinThreads(out var threads, out _);
         Assert.True(ThreadPool.SetMaxThreads(threads, threads));
         Console.WriteLine("running");
-        if (leaves) region.Tell(GracefulShutdown.Instance);
+        if (leaves) await cluster.LeaveAsync();
         await stopped;
         Console.WriteLine("stopped");
         await Task.Delay(Timeout.Infinite);
