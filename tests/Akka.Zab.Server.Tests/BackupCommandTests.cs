@@ -12,9 +12,9 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class BackupCommandTests : IDisposable
 {
-    static readonly ZabClientOptions _options = new() { ConnectTimeout = TimeSpan.FromSeconds(60) };
+    static readonly ZabClientOptions _options = new() { ConnectTimeout = Hang.Limit };
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     readonly int _port = FreePorts.Of(1)[0];
 
     public BackupCommandTests()
@@ -29,7 +29,7 @@ public sealed class BackupCommandTests : IDisposable
 
     string Servers => $"127.0.0.1:{_port}";
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_backup_of_an_ensemble_that_lost_its_data_keeps_the_later_one()

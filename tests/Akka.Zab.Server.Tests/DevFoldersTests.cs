@@ -7,9 +7,9 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class DevFoldersTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Fresh_deletes_nothing_while_a_server_runs()

@@ -5,15 +5,13 @@ namespace Akka.Zab.Server.Tests;
 /// <summary>README's first command: the only server processes of the first tier.</summary>
 public sealed class DevSmokeTests : IDisposable
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
-
     /// <summary>A busy machine must cause neither an election nor an expiry.</summary>
     internal static readonly string[] Settings =
         ["akka.zab.sync-limit=60", "akka.zab.failover-after=60s", "akka.zab.session-timeout.min=40s"];
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-smoke-").FullName;
+    readonly TestFolder _folder = new("smoke");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Zab_dev_starts_three_servers_that_replicate_a_write_and_stop_cleanly()
@@ -30,7 +28,7 @@ public sealed class DevSmokeTests : IDisposable
         try
         {
             List<string?> lines = [];
-            do lines.Add(await dev.StandardOutput.ReadLineAsync().WaitAsync(_timeout));
+            do lines.Add(await dev.StandardOutput.ReadLineAsync().WaitAsync(Hang.Limit));
             while (lines[^1]?.StartsWith("ready: ", StringComparison.Ordinal) == false);
             Assert.Equal($"ready: {string.Join(',', servers)}", lines[^1] ?? await errors);
             foreach (var port in Enumerable.Range(akkaPort, 3))
@@ -46,7 +44,7 @@ public sealed class DevSmokeTests : IDisposable
         finally
         {
             dev.StandardInput.Close();
-            await dev.WaitForExitAsync().WaitAsync(_timeout);
+            await dev.WaitForExitAsync().WaitAsync(Hang.Limit);
         }
         Assert.True(dev.ExitCode == 0, await errors);
     }

@@ -30,25 +30,19 @@ public class LogWriterTests
     [Fact]
     public void A_file_is_rotated_before_it_exceeds_its_limit()
     {
-        var folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
-        try
+        using var folder = new TestFolder();
+        var file = Path.Combine(folder, "server.log");
+        File.WriteAllText(file, "before\n");
+        using (var log = new LogWriter(new RotatingFile(file, maxBytes: 20, keep: 2)) { NewLine = "\n" })
         {
-            var file = Path.Combine(folder, "server.log");
-            File.WriteAllText(file, "before\n");
-            using (var log = new LogWriter(new RotatingFile(file, maxBytes: 20, keep: 2)) { NewLine = "\n" })
-            {
-                foreach (var line in (string[])["one", "two and two are four", "3", "four", "five is one more", "6"]) log.WriteLine(line);
-            }
+            foreach (var line in (string[])["one", "two and two are four", "3", "four", "five is one more", "6"])
+                log.WriteLine(line);
+        }
 
-            Assert.Equal("five is one more\n6\n", File.ReadAllText(file));
-            Assert.Equal("3\nfour\n", File.ReadAllText($"{file}.1"));
-            Assert.Equal("two and two are four\n", File.ReadAllText($"{file}.2"));
-            Assert.Equal(3, Directory.GetFiles(folder).Length);
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        Assert.Equal("five is one more\n6\n", File.ReadAllText(file));
+        Assert.Equal("3\nfour\n", File.ReadAllText($"{file}.1"));
+        Assert.Equal("two and two are four\n", File.ReadAllText($"{file}.2"));
+        Assert.Equal(3, Directory.GetFiles(folder).Length);
     }
 
     [Fact]

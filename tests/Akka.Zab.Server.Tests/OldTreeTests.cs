@@ -14,8 +14,6 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class OldTreeTests
 {
-    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     private readonly List<(string When, WeakReference Tree)> _trees = [];
 
     [Fact]
@@ -24,7 +22,7 @@ public sealed class OldTreeTests
         // A short journal forces the snapshot. The leader keeps the tree that it sent for init-limit.
         const string Settings = """
             akka.loglevel = INFO
-            akka.zab { tick-time = 500ms, history-in-memory = 1MiB, history-on-disk = 0 }
+            akka.zab { tick-time = 500ms, init-limit = 10, history-in-memory = 1MiB, history-on-disk = 0 }
             akka.zab.snapshot { every-bytes = 1MiB, keep = 1 }
             """;
         int[] ports = [FreePorts.One(), FreePorts.One(), FreePorts.One()];
@@ -73,7 +71,7 @@ public sealed class OldTreeTests
         await using var browser = await playwright.Chromium.LaunchAsync(
             new() { ExecutablePath = ConsoleTests.FindBrowser(), Args = ["--no-sandbox"] });
         await using var tabs = await browser.NewContextAsync();
-        tabs.SetDefaultTimeout((float)_timeout.TotalMilliseconds);
+        tabs.SetDefaultTimeout((float)Hang.Limit.TotalMilliseconds);
         (string Url, string Shown, string? Button)[] pages =
         [
             ($"history?since=0x{then:x}", "#diff button:enabled", null),
@@ -94,7 +92,7 @@ public sealed class OldTreeTests
                     await TrackAsync(member, $"of /{url}");
                     return opened.IsCompleted;
                 },
-                3 * _timeout, intervalMs: 10);
+                Hang.Limit, intervalMs: 10);
             await opened;
             await zab.SetDataAsync("/a", [3]);
         }
@@ -121,7 +119,7 @@ public sealed class OldTreeTests
             if ($"{info.Message}".Contains(text, StringComparison.Ordinal)) logged.TrySetResult();
         }));
         system.EventStream.Subscribe(listener, typeof(Info));
-        return logged.Task.WaitAsync(_timeout);
+        return logged.Task.WaitAsync(Hang.Limit);
     }
 
     private static async Task WriteAsync(InProcessServer server, int count)
@@ -137,11 +135,11 @@ public sealed class OldTreeTests
         await Poll.UntilAsync(
             async () =>
             {
-                var tree = (await replica.Ask<TreeSnapshot>(new GetTree(), _timeout)).Tree;
+                var tree = (await replica.Ask<TreeSnapshot>(new GetTree(), Hang.Limit)).Tree;
                 if (tree.LastZxid > 0) _trees.Add((when, new WeakReference(tree)));
                 return tree.LastZxid > 0;
             },
-            _timeout);
+            Hang.Limit);
     }
 
     // An archive keeps a tree until its writer's next step, so one collection is not enough.
@@ -153,7 +151,7 @@ public sealed class OldTreeTests
                 GC.Collect();
                 return Task.FromResult(_trees.TrueForAll(static one => !one.Tree.IsAlive));
             },
-            _timeout / 2, intervalMs: 500);
+            TimeSpan.FromSeconds(30), intervalMs: 500);
         var alive = _trees.Where(static one => one.Tree.IsAlive).Select(static one => one.When).Distinct().ToList();
         Assert.True(alive.Count == 0, $"These trees are still in memory: {string.Join("; ", alive)}.");
     }

@@ -7,9 +7,9 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class RemotingOpenFilesTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ToolFact("/bin/bash")]
     public async Task Remoting_recovers_when_file_descriptors_are_free_again()

@@ -9,16 +9,17 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class RestoreCommandTests : IDisposable
 {
-    static readonly ZabClientOptions _options = new() { SessionTimeout = TimeSpan.FromSeconds(120), ConnectTimeout = TimeSpan.FromSeconds(60) };
+    static readonly ZabClientOptions _options =
+        new() { SessionTimeout = 2 * Hang.Limit, ConnectTimeout = Hang.Limit };
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     readonly int[] _ports = FreePorts.Of(2);
 
     string Data => Path.Combine(_folder, "data");
 
     string Copy => Path.Combine(_folder, "copy");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Every_client_is_told_that_its_session_expired_and_numbers_continue_above_the_lost_ones()
@@ -128,7 +129,7 @@ public sealed class RestoreCommandTests : IDisposable
 
     static async Task ReconnectAsync(ZabClient client)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         while (true)
         {
             try
@@ -147,6 +148,7 @@ public sealed class RestoreCommandTests : IDisposable
     {
         var file = Path.Combine(_folder, "zab.conf");
         File.WriteAllText(file, $$"""
+            akka.zab.session-timeout.max = 10m
             akka.zab { tick-time = 6s, client-port { host = "127.0.0.1", port = {{_ports[0]}} } }
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[1]}} }

@@ -10,6 +10,7 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
 {
     const int Servers = 3;
 
+    readonly TestFolder _folder = new();
     readonly Dictionary<int, ZabProcess> _unsupervised = [];
     readonly int _clientPort = FreePorts.InARow(Servers);
     readonly int _remotePort = FreePorts.InARow(Servers);
@@ -23,13 +24,18 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     public ZabProcess this[int server] => _unsupervised[server];
 
     /// <summary>The data of each server is in a folder named after its id.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    public string Folder => _folder;
 
     public IReadOnlyList<int> Ports => [.. Enumerable.Range(_clientPort, Servers)];
 
     /// <summary>The Akka addresses of the servers.</summary>
-    public IReadOnlyList<string> Addresses
-        => [.. Enumerable.Range(_remotePort, Servers).Select(port => $"akka.tcp://zab@127.0.0.1:{port}")];
+    public IReadOnlyList<string> Addresses => [.. Enumerable.Range(1, Servers).Select(Members.AddressOf)];
+
+    /// <summary>Gives the servers of <see cref="Start"/> the shipped limits, which a silent server exceeds.</summary>
+    public bool HasShippedTimes { get; init; }
+
+    MemberList Members =>
+        new([.. Enumerable.Range(_remotePort, Servers)]) { ClientPorts = Ports, HasShippedTimes = HasShippedTimes };
 
     /// <summary>The first server's.</summary>
     public int HttpPort { get; private init; }
@@ -94,7 +100,7 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
         return this;
     }
 
-    /// <summary>Starts servers that nothing restarts. Their cluster downs an unreachable node within seconds.</summary>
+    /// <summary>Starts servers that nothing restarts.</summary>
     public void Start(params int[] servers)
     {
         foreach (var id in servers)
@@ -106,20 +112,17 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     }
 
     /// <summary>The settings with which <see cref="Start"/> starts a server.</summary>
-    public string Hocon(int server)
-    {
-        var members = string.Join(", ", Enumerable.Range(1, Servers).Select(
-            id => $$"""{ id = {{id}}, address = "{{Address(id)}}", client = "{{ClientAddress(id)}}" }"""));
-        return $$"""
-            akka.zab {
-              server-id = {{server}}
-              members = [{{members}}]
-              tick-time = 500ms
-              client-port { host = "127.0.0.1", port = {{Ports[server - 1]}} }
-            }
-            akka.cluster.split-brain-resolver.stable-after = 3s
-            """;
-    }
+    public string Hocon(int server) => $$"""
+        {{Members.Hocon}}
+        {{(HasShippedTimes ? "" : FixtureSettings.ClusterNode)}}
+        akka.loglevel = INFO
+        akka.zab {
+          server-id = {{server}}
+          tick-time = 500ms
+          client-port { host = "127.0.0.1", port = {{Ports[server - 1]}} }
+        }
+        akka.cluster.split-brain-resolver.stable-after = 3s
+        """;
 
     /// <summary>Kills servers that <see cref="Start"/> has started, and waits until they have exited.</summary>
     public async Task KillAsync(params int[] servers)
@@ -185,7 +188,7 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
         () => Task.WhenAll(
             Ports.Select(port => ServerReport.AskAsync($"127.0.0.1:{port}", TimeSpan.FromSeconds(5), default))),
         reports => reports.All(report => report.Serves) && reports.Count(report => report.Leads) == 1,
-        TimeSpan.FromSeconds(60));
+        Hang.Limit);
 
     public string Log(int server) => File.ReadAllText(LogFile(server));
 
@@ -200,8 +203,7 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
             .. _unsupervised.Values.Select(server => server.Output),
             .. Enumerable.Range(1, Servers).Where(id => File.Exists(LogFile(id))).Select(Log),
         ];
-        ServerLogs.CopyFrom(Folder);
-        Directory.Delete(Folder, recursive: true);
+        _folder.Dispose();
         LogFlood.AssertNone(logs);
     }
 

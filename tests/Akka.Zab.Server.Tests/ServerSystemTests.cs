@@ -9,7 +9,7 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class ServerSystemTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-system-").FullName;
+    readonly TestFolder _folder = new("system");
 
     [Fact]
     public async Task The_stores_stay_locked_while_the_actor_system_starts_and_a_failed_start_releases_them()
@@ -17,10 +17,8 @@ public sealed class ServerSystemTests : IDisposable
         var file = Path.Combine(_folder, "zab.conf");
         await File.WriteAllTextAsync(file, $$"""
             akka.extensions = ["{{typeof(FolderProbe).FullName}}, {{typeof(FolderProbe).Assembly.GetName().Name}}"]
-            akka.zab {
-              members = [{ id = 1, address = "akka.tcp://zab@127.0.0.1:{{FreePorts.One()}}" }]
-              client-port { host = "127.0.0.1", port = 0 }
-            }
+            {{new MemberList(FreePorts.One()).Hocon}}
+            akka.zab.client-port { host = "127.0.0.1", port = 0 }
             """);
         ServerPlan read(params string[] sets) =>
             ServerPlan.Read(new ServerOptions(file, Path.Combine(_folder, "data"), sets, null, false));
@@ -44,7 +42,7 @@ public sealed class ServerSystemTests : IDisposable
             akka.zab.admin { host = "127.0.0.1", port = 0 }
             """);
         var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(_folder, "data"), [], null, false));
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         await using var port = new HttpPort(plan.Settings);
         using var http = new HttpClient();
         string[] paths = ["/health/live", "/commands/ruok", "/metrics", "/health/ready", "/znodes/", "/"];
@@ -84,7 +82,7 @@ public sealed class ServerSystemTests : IDisposable
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await server.AskAsync("/health/ready")).Status);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 }
 
 /// <summary>Tries to take the data folder while an actor system starts, before its member does.</summary>

@@ -9,12 +9,13 @@ namespace Akka.Zab.Server.Tests;
 
 public sealed class ServiceTests : IDisposable
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+    readonly TestFolder _temporary = new();
+    readonly string _folder;
 
     // A unit also lists the target of a linked folder, and the temporary folder may be one.
-    readonly string _folder = RealPath.Of(Directory.CreateTempSubdirectory("zab-test-").FullName);
+    public ServiceTests() => _folder = RealPath.Of(_temporary);
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _temporary.Dispose();
 
     [Theory]
     [InlineData("/opt/zab/zab", "/opt/zab/zab")]
@@ -102,7 +103,7 @@ public sealed class ServiceTests : IDisposable
 
         Assert.Equal("STATUS=Waiting for a leader", await NotificationAsync());
         Assert.Equal("READY=1\nSTATUS=Serving", await NotificationAsync());
-        await collector.ReceiveAsync(_timeout, "zab.serving", "dotnet.gc.collections", "service.instance.id");
+        await collector.ReceiveAsync(Hang.Limit, "zab.serving", "dotnet.gc.collections", "service.instance.id");
         zab.Terminate();
         Assert.Equal("STOPPING=1\nSTATUS=Stopping", await NotificationAsync());
         Assert.Equal(0, await zab.ExitAsync());
@@ -116,7 +117,7 @@ public sealed class ServiceTests : IDisposable
         async Task<string> NotificationAsync()
         {
             var buffer = new byte[1024];
-            using var timeout = new CancellationTokenSource(_timeout);
+            using var timeout = new CancellationTokenSource(Hang.Limit);
             return Encoding.UTF8.GetString(buffer, 0, await systemd.ReceiveAsync(buffer, timeout.Token));
         }
     }

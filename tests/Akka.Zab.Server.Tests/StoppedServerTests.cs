@@ -23,7 +23,7 @@ public sealed class StoppedServerTests : IDisposable
     private const string Alone = $$"""reconfig = on, members = [{ {{First}} }]""";
     private const string Joins = "reconfig = on, join = [\"akka.tcp://zab@127.0.0.1:2552\"]";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    private readonly TestFolder _folder = new();
     private readonly ZnodeTree _tree;
 
     public StoppedServerTests()
@@ -38,7 +38,7 @@ public sealed class StoppedServerTests : IDisposable
 
     private string Backup => Path.Combine(_folder, "zab.backup");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("restore", Both, "has data already")]
@@ -177,7 +177,7 @@ public sealed class StoppedServerTests : IDisposable
     {
         await StoreAsync();
         var target = Path.Combine(_folder, "zookeeper");
-        var settings = $"{Both}, {store}.connection-string = \"Data Source={_folder.Escaped()}/outside.db\"";
+        var settings = $"{Both}, {store}.connection-string = \"Data Source={_folder.FullName.Escaped()}/outside.db\"";
 
         var result = await InProcessCommand.RunAsync([.. Line("migrate to-zookeeper", settings), target]);
 

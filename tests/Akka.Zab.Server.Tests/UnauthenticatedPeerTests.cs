@@ -10,9 +10,9 @@ public sealed class UnauthenticatedPeerTests : IDisposable
 {
     static readonly string[] _actors = ["", "/peer", "/history", "/replica", "/sessions", "/clients"];
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_peer_can_neither_stop_actors_nor_instantiate_arbitrary_types()
@@ -49,7 +49,7 @@ public sealed class UnauthenticatedPeerTests : IDisposable
             await zab.LineAsync("is refused: that actor does not accept such a message");
 
             await using var client = await ZabClient.ConnectAsync(application, [server]);
-            await client.CreateAsync("/still-here", [1]).WaitAsync(TimeSpan.FromSeconds(30));
+            await client.CreateAsync("/still-here", [1]).WaitAsync(Hang.Limit);
         }
         finally
         {

@@ -16,14 +16,13 @@ internal sealed class AdminServer : IAsyncDisposable
     // The metrics of all members in a process are told apart by their ids. Other tests use those outside this range.
     const int FirstId = 20, LastId = 199;
 
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
     static int _started;
 
-    readonly string _folder;
+    readonly TestFolder _folder;
     readonly ActorSystem _system;
     readonly AdminPort _port;
 
-    AdminServer(string folder, ActorSystem system, AdminPort port)
+    AdminServer(TestFolder folder, ActorSystem system, AdminPort port)
     {
         (_folder, _system, _port) = (folder, system, port);
         // Cookies of one request must not affect the next.
@@ -51,14 +50,14 @@ internal sealed class AdminServer : IAsyncDisposable
     public static async Task<AdminServer> StartAsync(
         string settings = "", bool hasPages = false, bool serves = true, Func<PortContext, IPages>? pages = null)
     {
-        var folder = Directory.CreateTempSubdirectory("zab-admin-").FullName;
+        var folder = new TestFolder("admin");
         var id = FirstId + (Interlocked.Increment(ref _started) % (LastId - FirstId + 1));
         var metrics = new MetricsRegistry(id);
         var system = ActorSystem.Create(
             "zab", ConfigurationFactory.ParseString(settings).WithFallback(ConfigOf(id, folder)));
         try
         {
-            if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_timeout);
+            if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(Hang.Limit);
             _ = ZooKeeperPort.Get(system);
             return new AdminServer(folder, system, await AdminPort.OpenAsync(system, metrics, hasPages ? ConsolePages.Open : pages));
         }
@@ -66,6 +65,7 @@ internal sealed class AdminServer : IAsyncDisposable
         {
             metrics.Dispose();
             await system.Terminate();
+            folder.Dispose();
             throw;
         }
     }
@@ -82,13 +82,14 @@ internal sealed class AdminServer : IAsyncDisposable
         """);
 
     /// <summary>Creates a client with its own handler, such as one with a certificate.</summary>
-    public HttpClient Client(HttpMessageHandler handler) => new(handler) { BaseAddress = Address, Timeout = _timeout };
+    public HttpClient Client(HttpMessageHandler handler) =>
+        new(handler) { BaseAddress = Address, Timeout = Hang.Limit };
 
     /// <summary>Pauses the history after what it has now, as a nearly full disk does.</summary>
     public async Task PauseHistoryAsync()
     {
         var member = Zab.Get(_system);
-        await member.Archive!.FlushAsync(default).WaitAsync(_timeout);
+        await member.Archive!.FlushAsync(default).WaitAsync(Hang.Limit);
         // No setting replaces the measurement of free space.
         typeof(ArchiveSettings).GetProperty(nameof(ArchiveSettings.FreeBytes))!
             .SetValue(member.Archives.Workers[0].Settings, static (string _) => ArchiveSpace.ReservedBytes - 1);
@@ -121,7 +122,7 @@ internal sealed class AdminServer : IAsyncDisposable
         await _port.DisposeAsync();
         _port.Context.Metrics.Dispose();
         await ZooKeeperPort.Get(_system).StopAsync();
-        await _system.Terminate().WaitAsync(_timeout);
-        Directory.Delete(_folder, recursive: true);
+        await _system.Terminate().WaitAsync(Hang.Limit);
+        _folder.Dispose();
     }
 }

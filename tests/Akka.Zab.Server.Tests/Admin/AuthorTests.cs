@@ -32,7 +32,7 @@ public class AuthorTests
         Assert.Equal(HttpStatusCode.Created, response.StatusCode);
 
         var history = (await server.Pages.Member.Actors).History;
-        var journal = await history.Ask<JournalPart>(new ReadJournal(0, 0, int.MaxValue), TimeSpan.FromSeconds(60));
+        var journal = await history.Ask<JournalPart>(new ReadJournal(0, 0, int.MaxValue), Hang.Limit);
         var authors = journal.Batches.SelectMany(AuthorCodec.Decode).OfType<TxnAuthor>().ToList();
         Assert.All(authors, author => Assert.Equal("127.0.0.1", author.Address));
         // A session is opened before its client logs in.

@@ -19,7 +19,7 @@ public sealed class ClientReportTests
             : ZabClient.ConnectAsync(server.Clients));
         await zab.AddAuthAsync("digest", "alice:pw"u8.ToArray());
         var (clients, session) = (new LocalClients(server.Pages), zab.SessionId);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var timeout = new CancellationTokenSource(Hang.Limit);
 
         // Only a few of the port's reads reach the session's actor, so this count needs the direct ones.
         for (var i = 0; i < 100; i++) await zab.ExistsAsync("/zookeeper");

@@ -112,10 +112,8 @@ public sealed partial class ConsoleTests
             $$"""
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
-            akka.zab {
-              server-id = 200, reconfig = on, acl.skip = on
-              members = [{ id = 200, address = "akka.tcp://zab@127.0.0.1:{{port}}", client = "127.0.0.1:{{port + 1}}" }]
-            }
+            akka.zab { server-id = 200, reconfig = on, acl.skip = on }
+            {{new MemberList(port) { FirstId = 200, ClientPorts = [port + 1] }.Hocon}}
             """,
             hasPages: true);
         using var playwright = await Playwright.CreateAsync();

@@ -10,7 +10,7 @@ public sealed class ConsoleWarningTests
         var statistics = new Pages.Ensemble.LocalStatistics(server.Pages);
 
         var report = await Poll.ForAsync(
-            async () => (await statistics.ReportAsync())?.Report, one => one?.DiskSize > 0, TimeSpan.FromMinutes(1));
+            async () => (await statistics.ReportAsync())?.Report, one => one?.DiskSize > 0, Hang.Limit);
 
         Assert.InRange(report!.Disk, 1, report.DiskSize - 1);
     }
@@ -33,7 +33,7 @@ public sealed class ConsoleWarningTests
 
         var page = await Poll.ForAsync(
             async () => (await server.AskAsync("/", ("Accept", "text/html"))).Text,
-            text => text.Contains("3 warnings"), TimeSpan.FromMinutes(1), intervalMs: 500);
+            text => text.Contains("3 warnings"), Hang.Limit, intervalMs: 500);
 
         Assert.Matches($"(?s)Backups are failing.*expires in 5 days.*{damaged.Name}", page);
     }

@@ -10,9 +10,9 @@ public sealed class HttpPortTests : IDisposable
     // The assemblies that only the HTTP port needs.
     static readonly string[] _httpAssemblies = ["Akka.Zab.Admin.dll", "Akka.Zab.Console.dll", "Microsoft.AspNetCore.dll", "Microsoft.AspNetCore.Hosting.dll"];
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-http-").FullName;
+    readonly TestFolder _folder = new("http");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_server_without_the_port_loads_nothing_of_it()

@@ -24,7 +24,7 @@ public sealed class LargeValueTests
 
         log.Receiver.Tell("end");
         var warnings = new List<string>();
-        while (await log.ReceiveAsync(TimeSpan.FromMinutes(1)) is Warning warning) warnings.Add($"{warning.Message}");
+        while (await log.ReceiveAsync(Hang.Limit) is Warning warning) warnings.Add($"{warning.Message}");
         Assert.Single(warnings, static text => text.Contains("client-port.max-request"));
     }
 

@@ -79,7 +79,7 @@ public sealed class LoginTests : IDisposable
 
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(server, "/metrics", certificate: untrusted));
 
-        var line = inbox.ReceiveWhere(static it => $"{it}".Contains("CN=scraper"), TimeSpan.FromSeconds(60));
+        var line = inbox.ReceiveWhere(static it => $"{it}".Contains("CN=scraper"), Hang.Limit);
         Assert.Contains("A client from 127.0.0.1 was refused", $"{line}");
     }
 

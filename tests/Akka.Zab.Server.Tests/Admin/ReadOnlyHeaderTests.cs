@@ -13,8 +13,6 @@ namespace Akka.Zab.Server.Tests.Admin;
 [Trait("Tier", "System")]
 public sealed class ReadOnlyHeaderTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Only_the_answers_of_a_read_only_session_have_the_header()
     {
@@ -22,18 +20,18 @@ public sealed class ReadOnlyHeaderTests
             3, """akka.zab { read-only-mode = on, admin { host = "127.0.0.1", port = 0 } }""");
         var system = ensemble.SystemOf(3);
         await using var writer = await ZabClient.ConnectAsync(
-            ensemble.ConnectionStringOf(1), new ZabClientOptions { SessionTimeout = Timeout });
+            ensemble.ConnectionStringOf(1), new ZabClientOptions { SessionTimeout = TimeSpan.FromMinutes(1) });
         var zxid = (await writer.CreateAsync("/a", [])).Stat.ModifiedZxid;
         await using (var reader = await ZabClient.ConnectAsync(ensemble.ConnectionStringOf(3)))
             await reader.SyncAsync();
         using var metrics = new MetricsRegistry(3);
         await using var port = await AdminPort.OpenAsync(system, metrics, null);
-        using var http = new HttpClient { BaseAddress = new Uri(port.Address), Timeout = Timeout };
+        using var http = new HttpClient { BaseAddress = new Uri(port.Address), Timeout = Hang.Limit };
         ensemble.Partition(3);
         await Poll.UntilAsync(
             async () => (await FourLetterClient.AskAsync(ZooKeeperPort.Get(system).Endpoint, "srvr"))
                 .Contains("read-only", StringComparison.Ordinal),
-            Timeout);
+            Hang.Limit);
 
         string[] reads = ["", "?children", "?acl", "?history", $"?at={zxid}", "?since=0", "?children&since=0"];
         foreach (var query in reads) Assert.Equal((query, (200, true)), (query, await GetAsync($"a{query}")));
@@ -71,13 +69,13 @@ public sealed class ReadOnlyHeaderTests
     {
         await using var ensemble = await TestEnsemble.StartAsync(1);
         await using var zab = await ZabClient.ConnectAsync(
-            ensemble.ConnectionStringOf(1), new ZabClientOptions { SessionTimeout = Timeout });
+            ensemble.ConnectionStringOf(1), new ZabClientOptions { SessionTimeout = TimeSpan.FromMinutes(1) });
         var response = new DefaultHttpContext().Response;
 
         await ReadOnlyHeader.TrackAsync(response, zab, async () =>
         {
             await ensemble.StopAsync(1);
-            await Poll.UntilAsync(() => Task.FromResult(zab.State != ConnectionState.Connected), Timeout);
+            await Poll.UntilAsync(() => Task.FromResult(zab.State != ConnectionState.Connected), Hang.Limit);
             return "the state from before the outage";
         });
 

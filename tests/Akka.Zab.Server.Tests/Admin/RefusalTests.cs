@@ -102,7 +102,7 @@ public sealed class RefusalTests
     [Fact]
     public async Task A_dead_metrics_collector_is_logged_and_so_is_its_return()
     {
-        var folder = Directory.CreateTempSubdirectory("zab-collector-");
+        using var folder = new TestFolder("collector");
         var config = Path.Combine(folder.FullName, "zab.conf");
         File.WriteAllText(config, "akka.zab.client-port { host = \"127.0.0.1\", port = 0 }");
         using var collector = new MetricsCollector(isListening: false);
@@ -111,10 +111,9 @@ public sealed class RefusalTests
         {
             Assert.Contains(new Uri(collector.Address).Authority, await zab.LineAsync("Metrics cannot be exported"));
             collector.Listen();
-            await collector.ReceiveAsync(TimeSpan.FromMinutes(1));
+            await collector.ReceiveAsync(Hang.Limit);
             await zab.LineAsync("Metrics are exported again");
         }
-        folder.Delete(recursive: true);
     }
 
     private async Task<AdminServer> StartAsync(string settings)
@@ -127,7 +126,7 @@ public sealed class RefusalTests
 
     private async Task LoggedAsync(string pattern) => Assert.Single(await Poll.ForAsync(
         () => Task.FromResult(_log.Where(line => Regex.IsMatch(line, pattern)).ToArray()),
-        static lines => lines.Length > 0, TimeSpan.FromSeconds(20)));
+        static lines => lines.Length > 0, Hang.Limit));
 
     private sealed class Recorder(ConcurrentQueue<string> log) : UntypedActor
     {

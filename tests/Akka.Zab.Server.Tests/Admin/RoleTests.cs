@@ -101,7 +101,7 @@ public sealed class RoleTests
         var system = server.Pages.System;
         system.EventStream.Subscribe(
             system.ActorOf(actor => actor.Receive<LogEvent>((entry, _) => entries.Writer.TryWrite($"{entry.Message}"))), typeof(LogEvent));
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Limit);
 
         await server.AskAsync("/metrics", ("Authorization", "digest op:hunter2"));
         await ExpectAsync("ip=127.0.0.1\toperation=login\tresult=failure\tlogin=op", "wrong password for op");

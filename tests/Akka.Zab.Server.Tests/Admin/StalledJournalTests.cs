@@ -13,7 +13,7 @@ public sealed class StalledJournalTests
     [Fact]
     public async Task Probes_and_status_name_a_stalled_journal_until_it_resumes()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         await using var server = await AdminServer.StartAsync();
         var member = server.Pages.Member;
         var services = new ServiceCollection().AddLogging().AddSingleton(member);
@@ -27,7 +27,7 @@ public sealed class StalledJournalTests
 
         var write = client.CreateAsync("/waits", []);
         await Poll.UntilAsync(
-            async () => (await server.AskAsync("/health/ready")).Status != HttpStatusCode.OK, TimeSpan.FromSeconds(60));
+            async () => (await server.AskAsync("/health/ready")).Status != HttpStatusCode.OK, Hang.Limit);
 
         Assert.Contains("its journal has been stalled", (await server.AskAsync("/health/ready")).Text);
         Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/health/live")).Status);

@@ -21,10 +21,7 @@ public class StatusCodeTests(SharedAdminServer shared)
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{ports[0]}} }
             akka.zab.server-id = 254
-            akka.zab.members = [
-              { id = 254, address = "akka.tcp://zab@127.0.0.1:{{ports[0]}}" }
-              { id = 255, address = "akka.tcp://zab@127.0.0.1:{{ports[1]}}" }
-            ]
+            {{new MemberList(ports) { FirstId = 254 }.Hocon}}
             """, serves: false);
 
         foreach (var command in (string[])["snapshot", "snap", "snapshot?streaming=false", "stat_reset", "crst", "orst"])

@@ -97,7 +97,7 @@ public sealed class UploadBudgetTests
         public async Task<long> FinishAsync()
         {
             await _link.Writer.CompleteAsync();
-            return (await _body.WaitAsync(TimeSpan.FromSeconds(60))).Length;
+            return (await _body.WaitAsync(Hang.Limit)).Length;
         }
     }
 }

@@ -7,8 +7,6 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 /// <summary>An in-process application that joins the servers' Akka cluster.</summary>
 internal sealed class Application : IAsyncDisposable
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
-
     readonly ActorSystem _system;
 
     Application(ActorSystem system) => _system = system;
@@ -17,6 +15,7 @@ internal sealed class Application : IAsyncDisposable
     public static async Task<Application> JoinAsync(params string[] servers)
     {
         var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString($$"""
+            {{FixtureSettings.ClusterNode}}
             akka {
               stdout-loglevel = OFF
               loglevel = OFF
@@ -30,7 +29,7 @@ internal sealed class Application : IAsyncDisposable
         var application = new Application(system);
         try
         {
-            await up.Task.WaitAsync(_timeout);
+            await up.Task.WaitAsync(Hang.Limit);
             return application;
         }
         catch
@@ -46,13 +45,13 @@ internal sealed class Application : IAsyncDisposable
 
     /// <summary>Waits until the cluster has no node at an address.</summary>
     public Task WaitForRemovalAsync(string server) => Poll.UntilAsync(
-        () => Cluster.Cluster.Get(_system).State.Members.All(member => $"{member.Address}" != server), _timeout);
+        () => Cluster.Cluster.Get(_system).State.Members.All(member => $"{member.Address}" != server), Hang.Limit);
 
     /// <summary>Waits until a node is up at each address, with none of the earlier uids.</summary>
     public Task WaitForNodesAsync(IEnumerable<string> servers, params int[] earlier) => Poll.UntilAsync(
         () => Nodes() is var nodes
             && servers.All(server => nodes.TryGetValue(server, out var node) && !earlier.Contains(node)),
-        _timeout);
+        Hang.Limit);
 
     /// <summary>Downs a node.</summary>
     public void Down(string server) => Cluster.Cluster.Get(_system).Down(Address.Parse(server));

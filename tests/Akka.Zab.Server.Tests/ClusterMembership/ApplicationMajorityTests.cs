@@ -14,6 +14,7 @@ public sealed class ApplicationMajorityTests
     internal const string Fast = """
         akka.cluster {
           gossip-interval = 200ms
+          seed-node-timeout = 1s
           failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 3s }
           split-brain-resolver.stable-after = 2s
         }
@@ -64,7 +65,7 @@ public sealed class ApplicationMajorityTests
         // The server stops its resolver when it hears no node any more.
         await second.System.Terminate();
         await Poll.UntilAsync(
-            async () => await zab.ExistsAsync("/leases/orders-akka-sbr") is null, HostedApplication.Timeout);
+            async () => await zab.ExistsAsync("/leases/orders-akka-sbr") is null, Hang.Limit);
 
         Task<HostedApplication> StartAsync(int port) => HostedApplication.StartAsync(akka => akka
             .WithClustering(new ClusterOptions { SplitBrainResolver = resolver })

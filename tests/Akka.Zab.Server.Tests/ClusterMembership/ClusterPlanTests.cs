@@ -95,11 +95,11 @@ public sealed class ClusterPlanTests : IDisposable
             var cluster = Cluster.Cluster.Get(system);
             cluster.RegisterOnMemberUp(isUp.SetResult);
             cluster.Join(cluster.SelfAddress);
-            await isUp.Task.WaitAsync(TimeSpan.FromSeconds(30));
+            await isUp.Task.WaitAsync(Hang.Limit);
 
             foreach (var path in (string[])["cluster/core/daemon", "cluster/heartbeatReceiver", "remote-watcher"])
             {
-                var actor = (ActorRefWithCell)await system.ActorSelection($"/system/{path}").ResolveOne(TimeSpan.FromSeconds(30));
+                var actor = (ActorRefWithCell)await system.ActorSelection($"/system/{path}").ResolveOne(Hang.Limit);
                 Assert.Equal(dispatcher, actor.Underlying.Props.Dispatcher);
             }
         }

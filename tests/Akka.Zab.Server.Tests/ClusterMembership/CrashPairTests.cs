@@ -19,7 +19,12 @@ public sealed class CrashPairTests
         akka.zab.system-name = orders
         akka.coordinated-shutdown.run-by-actor-system-terminate = off
         akka.cluster { failure-detector.heartbeat-interval = 500ms, split-brain-resolver.stable-after = 10s }
+        akka.cluster.seed-node-timeout = 1s
         """;
+
+    // The subject is who detects which crash first, so both kinds of node keep their shipped pauses.
+    const string OfServer = $"{Settings}\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 10s";
+    const string OfNode = $"{Settings}\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 3s";
 
     [Fact]
     public async Task A_server_that_crashes_with_a_node_is_left_to_the_resolver() =>
@@ -78,7 +83,7 @@ public sealed class CrashPairTests
     static async Task<bool> SurvivesAsync(Func<HostedApplication[], HostedApplication, InProcessServer, Task> fault)
     {
         int[] ports = [.. FreePorts.Of(4).Order()];
-        await using var server = await InProcessServer.StartAsync(1, [ports[3]], Settings);
+        await using var server = await InProcessServer.StartAsync(1, [ports[3]], OfServer);
         await using var first = await JoinAsync(0);
         await using var second = await JoinAsync(1);
         await using var third = await JoinAsync(2);
@@ -90,11 +95,11 @@ public sealed class CrashPairTests
         await Poll.ForAsync(
             () => Task.FromResult((Members: string.Join(' ', survivors[0].State.Members), first.Log)),
             _ => survivors.All(one => one.IsTerminated || one.State.Members.Count == 2),
-            HostedApplication.Timeout, intervalMs: 250);
+            Hang.Limit, intervalMs: 250);
         return survivors.All(one => !one.IsTerminated && one.SelfMember.Status == MemberStatus.Up);
 
         Task<HostedApplication> JoinAsync(int node) => HostedApplication.StartAsync(
-            akka => akka.AddHocon(Settings, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{ports[3]}"),
+            akka => akka.AddHocon(OfNode, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{ports[3]}"),
             ports[node]);
     }
 }

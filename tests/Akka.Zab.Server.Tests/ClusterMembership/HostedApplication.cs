@@ -11,8 +11,6 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 /// <summary>An Akka.Hosting application called orders. It ends like a crash, without leaving its cluster.</summary>
 internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log) : IAsyncDisposable
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     public ActorSystem System { get; } = host.Services.GetRequiredService<ActorSystem>();
 
     public Cluster.Cluster Node => Cluster.Cluster.Get(System);
@@ -31,9 +29,10 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddAkka("orders", akka => configure(akka
             .AddHocon(
-                """
+                $$"""
+                {{FixtureSettings.ClusterNode}}
                 akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [], coordinated-shutdown.run-by-actor-system-terminate = off }
-                akka.cluster { gossip-interval = 200ms, seed-node-timeout = 1s, sharding.retry-interval = 200ms }
+                akka.cluster { gossip-interval = 200ms, sharding.retry-interval = 200ms }
                 """,
                 HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", port)
@@ -43,7 +42,7 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
         return new HostedApplication(application, log);
     }
 
-    public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Timeout, intervalMs: 20);
+    public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Hang.Limit, intervalMs: 20);
 
     public Task LogsAsync(string text) => ExpectAsync(() => CountLines(text) > 0, $"\"{text}\" in the log");
 
@@ -68,9 +67,10 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
     async Task ExpectAsync(Func<bool> condition, string expected)
     {
         var node = Node;
-        if (await Poll.HoldsAsync(() => Task.FromResult(condition()), Timeout, intervalMs: 20)) return;
+        if (await Poll.HoldsAsync(() => Task.FromResult(condition()), Hang.Limit, intervalMs: 20)) return;
         throw new TimeoutException(
-            $"Expected {expected} within {Timeout}. {node.SelfAddress} {(node.IsTerminated ? "has stopped" : "runs")}, "
+            $"Expected {expected} within {Hang.Limit}. "
+            + $"{node.SelfAddress} {(node.IsTerminated ? "has stopped" : "runs")}, "
             + $"and has the members {string.Join(", ", node.State.Members)}. Its log:\n{Log}");
     }
 

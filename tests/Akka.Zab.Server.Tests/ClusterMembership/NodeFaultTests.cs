@@ -12,7 +12,8 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class NodeFaultTests
 {
-    const string Settings = $"akka.zab.system-name = orders\n{ServerOutageTests.Fast}";
+    const string Times = $"{ServerOutageTests.Fast}\n{FixtureSettings.ClusterNode}";
+    const string Settings = $"akka.zab.system-name = orders\n{Times}";
 
     /// <summary>For nodes that need not detect a failure. On a busy machine they would down the server.</summary>
     const string NoAccusations = "akka.cluster.failure-detector.acceptable-heartbeat-pause = 1h";
@@ -38,7 +39,7 @@ public sealed class NodeFaultTests
     [Fact]
     public async Task The_only_node_stays_a_member_during_a_long_pause()
     {
-        await using var server = await InProcessServer.StartAsync(1, [_port], Settings);
+        await using var server = await InProcessServer.StartAsync(1, [_port], $"{Settings}\n{ServerOutageTests.Fast}");
         await using var node = await JoinAsync(_port);
         await node.HasNodesAsync(2);
 
@@ -91,7 +92,7 @@ public sealed class NodeFaultTests
 
         await removed.LogsAsync("This node downs itself");
         foreach (var actor in paused) actor.Resume();
-        await removed.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
+        await removed.System.WhenTerminated.WaitAsync(Hang.Limit);
         await healthy.HasNodesAsync(2);
     }
 
@@ -116,7 +117,7 @@ public sealed class NodeFaultTests
     static Task<HostedApplication> JoinAsync(int server, int port = 0, bool accuses = false) =>
         HostedApplication.StartAsync(
             akka => akka
-                .AddHocon($"{ServerOutageTests.Fast}\n{(accuses ? "" : NoAccusations)}", HoconAddMode.Prepend)
+                .AddHocon($"{Times}\n{(accuses ? "" : NoAccusations)}", HoconAddMode.Prepend)
                 .WithZabSeedNodes($"127.0.0.1:{server}"),
             port);
 }

@@ -23,7 +23,7 @@ public class RemovedServersTests
     [Fact]
     public async Task The_last_of_three_waits_for_the_others_and_their_cluster_forms_without_the_first()
     {
-        await using var servers = new ServerProcesses();
+        await using var servers = new ServerProcesses { HasShippedTimes = true };
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         await using (var application = await Application.JoinAsync(servers.Address(3)))

@@ -9,7 +9,6 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class SampleApplicationTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
     static readonly int[] _ids = [1, 2, 3];
 
     readonly LocalDeployment _sample = new(ZabProcess.Program);
@@ -106,7 +105,7 @@ public sealed class SampleApplicationTests(ITestOutputHelper output) : IAsyncLif
 
     async Task UntilAsync(string goal, Func<Task<bool>> isReached)
     {
-        var reached = await Poll.HoldsAsync(isReached, _timeout, intervalMs: 200);
+        var reached = await Poll.HoldsAsync(isReached, Hang.Limit, intervalMs: 200);
         foreach (var (_, process) in _sample.Started) Assert.DoesNotContain("runs twice", process.Output);
         Assert.True(reached, $"Timed out waiting until {goal}.");
         output.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {goal}");
@@ -114,7 +113,7 @@ public sealed class SampleApplicationTests(ITestOutputHelper output) : IAsyncLif
 
     void SaveLogs()
     {
-        var folder = Directory.CreateTempSubdirectory("zab-sample-logs-").FullName;
+        var folder = new TestFolder("sample-logs").FullName;
         foreach (var (index, (name, process)) in _sample.Started.Index())
             File.WriteAllText(Path.Combine(folder, $"{index:00}-{name.Replace(' ', '-')}.log"), process.Output);
         output.WriteLine($"The logs are in {folder}.");

@@ -17,6 +17,7 @@ public sealed class ServerOutageTests
 
     internal const string Fast = """
         akka.cluster {
+          seed-node-timeout = 1s
           failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 3s }
           split-brain-resolver.stable-after = 4s
         }
@@ -39,7 +40,7 @@ public sealed class ServerOutageTests
         second.Node.Join(second.Node.SelfAddress);
 
         await second.LogsAsync("it is in a second cluster");
-        await second.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
+        await second.System.WhenTerminated.WaitAsync(Hang.Limit);
         Assert.Equal(Cluster.MemberStatus.Up, first.Node.SelfMember.Status);
     }
 
@@ -75,7 +76,7 @@ public sealed class ServerOutageTests
         await using var second = await JoinAsync(port);
         await second.HasNodesAsync(2);
         await first.HasNodesAsync(2);
-        Assert.NotNull(await zab.ExistsAsync("/").WaitAsync(HostedApplication.Timeout));
+        Assert.NotNull(await zab.ExistsAsync("/").WaitAsync(Hang.Limit));
 
         cluster.Resume();
         await WhenRemovedAsync(server);

@@ -12,20 +12,23 @@ public sealed class SlowLeaveTests : IDisposable
     private const string PassiveLeader =
         "akka.cluster { leader-actions-interval = 1h, periodic-tasks-initial-delay = 1h }";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-leave-").FullName;
+    private readonly TestFolder _folder = new("leave");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_server_that_cannot_finish_leaving_downs_itself_before_it_exits()
     {
         int[] ports = [.. FreePorts.Of(2).Order()];
-        var (address, file) = ($"akka.tcp://orders@127.0.0.1:{ports[1]}", Path.Combine(_folder, "zab.conf"));
+        // The time that a stop may take is the subject.
+        var members = new MemberList(ports[1]) { SystemName = "orders", HasShippedTimes = true };
+        var (address, file) = (members.AddressOf(1), Path.Combine(_folder, "zab.conf"));
         await File.WriteAllTextAsync(file, $$"""
+            {{members.Hocon}}
+            {{FixtureSettings.ClusterNode}}
             akka.zab {
               system-name = orders
               server-id = 1
-              members = [{ id = 1, address = "{{address}}" }]
               client-port { host = "127.0.0.1", port = 0 }
             }
             """);

@@ -31,7 +31,7 @@ public sealed class StoppedServerTests
 
     static async Task ReceiveAsync(ChannelReader<object> reports, int count)
     {
-        for (; count > 0; count--) await reports.ReadAsync().AsTask().WaitAsync(HostedApplication.Timeout);
+        for (; count > 0; count--) await reports.ReadAsync().AsTask().WaitAsync(Hang.Limit);
     }
 
     static Task<HostedApplication> StartServerAsync(int port, ChannelWriter<object> reports) =>

@@ -7,7 +7,7 @@ public class SuspendedServerTests
     [Fact]
     public async Task A_server_that_was_suspended_rejoins_the_cluster()
     {
-        await using var servers = new ServerProcesses();
+        await using var servers = new ServerProcesses { HasShippedTimes = true };
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         string[] addresses = [servers.Address(1), servers.Address(2), servers.Address(3)];

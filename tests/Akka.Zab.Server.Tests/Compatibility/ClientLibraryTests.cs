@@ -33,9 +33,9 @@ public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
     static readonly ConcurrentDictionary<string, Lazy<Task<(int, string)>>> _compilations = [];
 
     readonly ScenarioRunner _runner = runner;
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ToolFact(Java, Javac, ZooKeeperJar)]
     public Task ZooKeepers_client_for_Java_completes_its_scenario() => JavaAsync("JavaScenario", ZooKeeperJar);

@@ -86,8 +86,6 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
         other.stop(); print("scenario done")
         """;
 
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
-
     [ToolFact(Python, Kazoo)]
     public Task Kazoo_completes_its_scenario() => runner.RunAsync(Python, "-c", KazooScenario, ScenarioRunner.Hosts);
 
@@ -131,7 +129,7 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
             """;
         // A command that is queued during a failed connection attempt fails, and zkCli does not retry it.
         var zkCli = await runner.CommandAsync(ZkCli, "-waitforconnection", "-server", ScenarioRunner.Hosts);
-        var (exitCode, output) = await zkCli.RunAsync(_timeout, commands);
+        var (exitCode, output) = await zkCli.RunAsync(Hang.Limit, commands);
         Assert.Equal(0, exitCode);
         foreach (var expected in (string[])[
             "Created /cli\n", "Created /cli/e\n", "Created /cli/s-0000000001\n",
@@ -145,7 +143,7 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
     }
 
     internal static Task<(int ExitCode, string Output)> RunAsync(string program, string? input, params string[] arguments) =>
-        new Command([program, .. arguments]).RunAsync(_timeout, input);
+        new Command([program, .. arguments]).RunAsync(Hang.Limit, input);
 
     public sealed class OnZabDev(DevScenarioRunner runner)
         : KazooAndZkCliTests(runner), IClassFixture<DevScenarioRunner>;

@@ -11,13 +11,13 @@ public sealed class KerberosClientTests : IDisposable
     const int RequiresAuth = -124;
     const string Service = "zookeeper/localhost";
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     readonly KerberosRealm _realm = new();
 
     public void Dispose()
     {
         _realm.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [ToolFact(Java, Javac, ReferenceServer.Jar, KerberosRealm.Kdc, KerberosRealm.Admin, KerberosRealm.Database)]

@@ -12,7 +12,7 @@ internal sealed class KerberosRealm : IDisposable
     public const string Database = "/usr/sbin/kdb5_util";
     public const string Name = "EXAMPLE.COM";
 
-    readonly string _folder = Directory.CreateTempSubdirectory("krb5-").FullName;
+    readonly TestFolder _folder = new("krb5");
     readonly int _port = FreePorts.One();
     Process? _kdc;
 
@@ -53,9 +53,9 @@ internal sealed class KerberosRealm : IDisposable
             await InRealm(Admin, "-r", Name, "-q", $"ktadd -k {Keytab(principal)} {principal}").OutputAsync();
         }
         _kdc = InRealm(Kdc, "-n", "-r", Name).Start();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var patience = new CancellationTokenSource(Hang.Limit);
         await Poll.UntilAsync(
-            async () => _kdc.HasExited || await AnswersAsync(patience.Token), TimeSpan.FromSeconds(30));
+            async () => _kdc.HasExited || await AnswersAsync(patience.Token), Hang.Limit);
         Assert.False(_kdc.HasExited, "The server of the realm has ended.");
     }
 
@@ -67,7 +67,7 @@ internal sealed class KerberosRealm : IDisposable
         if (_kdc is { HasExited: false }) _kdc.Kill();
         _kdc?.WaitForExit();
         _kdc?.Dispose();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     Command InRealm(params string[] line) =>

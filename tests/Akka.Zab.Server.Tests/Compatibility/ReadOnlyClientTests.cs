@@ -18,9 +18,7 @@ public sealed class ReadOnlyClientTests : IAsyncLifetime
     const string Python = "/usr/bin/python3";
     const string Kazoo = "/usr/lib/python3/dist-packages/kazoo/client.py";
 
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
-
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     readonly int[] _ports = FreePorts.Of(6);
     readonly ZabProcess?[] _servers = new ZabProcess?[3];
 
@@ -30,7 +28,7 @@ public sealed class ReadOnlyClientTests : IAsyncLifetime
     {
         foreach (var server in _servers)
             if (server is not null) await server.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [ToolFact(Python, Kazoo)]
@@ -60,7 +58,7 @@ public sealed class ReadOnlyClientTests : IAsyncLifetime
             await writer.CloseAsync();
         }
         foreach (var id in (int[])[2, 3]) ZabProcess.Signal(_servers[id - 1]!.Id, "KILL");
-        using var patience = new CancellationTokenSource(_patience);
+        using var patience = new CancellationTokenSource(Hang.Limit);
         while (await WordAsync("isro") != "ro") patience.Token.ThrowIfCancellationRequested();
 
         var output = new StringBuilder();
@@ -100,17 +98,16 @@ public sealed class ReadOnlyClientTests : IAsyncLifetime
     }
 
     async Task<string> WordAsync(string word)
-        => await WordClient.AskAsync("127.0.0.1", _ports[0], word, _patience, CancellationToken.None) ?? "";
+        => await WordClient.AskAsync("127.0.0.1", _ports[0], word, Hang.Limit, CancellationToken.None) ?? "";
 
     void Start(int id)
     {
         var config = Path.Combine(_folder, $"{id}.conf");
-        var members = string.Join(", ", Enumerable.Range(1, 3).Select(
-            member => $"{{ id = {member}, address = \"akka.tcp://zab@127.0.0.1:{_ports[2 + member]}\" }}"));
         File.WriteAllText(config, $$"""
+            {{new MemberList(_ports[3..]).Hocon}}
+            akka.loglevel = INFO
             akka.zab {
               server-id = {{id}}
-              members = [{{members}}]
               client-port { host = "127.0.0.1", port = {{_ports[id - 1]}} }
               read-only-mode = on
             }

@@ -36,7 +36,7 @@ public sealed class SaslClientTests : IAsyncLifetime
         Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="bob" password="secret"; };
         """;
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     OurServer? _server;
 
     string JaasFile => Path.Combine(_folder, "jaas.conf");
@@ -46,7 +46,7 @@ public sealed class SaslClientTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         if (_server is not null) await _server.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [ToolFact(Java, Javac, ReferenceServer.Jar)]

@@ -17,8 +17,6 @@ public abstract class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
     /// <summary>The jars for TLS that the class path of Debian's <c>zookeeper.jar</c> lacks.</summary>
     public const string NettyJars = $"{ZooKeeperProcess.Codec}:{ZooKeeperProcess.Resolver}";
 
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
-
     Task<string>? _hosts;
 
     /// <summary>The path at the end of the connect string; empty for none.</summary>
@@ -39,7 +37,7 @@ public abstract class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
         using var process = (await CommandAsync(program, arguments)).Start();
         process.ErrorDataReceived += (_, line) => { lock (output) output.AppendLine(line.Data); };
         process.BeginErrorReadLine();
-        using var patience = new CancellationTokenSource(_patience);
+        using var patience = new CancellationTokenSource(Hang.Limit);
         try
         {
             while (await process.StandardOutput.ReadLineAsync(patience.Token) is { } line)
@@ -71,7 +69,7 @@ public abstract class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
     {
         try
         {
-            return await new Command([program, .. arguments]).RunAsync(_patience);
+            return await new Command([program, .. arguments]).RunAsync(Hang.Limit);
         }
         catch (TimeoutException)
         {

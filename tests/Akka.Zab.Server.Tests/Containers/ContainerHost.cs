@@ -24,7 +24,6 @@ internal sealed class ContainerHost : IAsyncDisposable
         shift; exec "$@"
         """;
 
-    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
     static readonly string _dotNet = Path.GetFullPath($"{RuntimeEnvironment.GetRuntimeDirectory()}../../..");
 
     readonly FolderOfFiles _files = new();
@@ -84,7 +83,7 @@ internal sealed class ContainerHost : IAsyncDisposable
 
     /// <summary>Runs a container to its end.</summary>
     public Task<(int ExitCode, string Output)> RunAsync(ContainerSpec container) =>
-        CommandFor(container).RunAsync(_timeout);
+        CommandFor(container).RunAsync(Hang.Limit);
 
     /// <summary>Returns a command with a container's user, network, variables and volumes.</summary>
     public Command Exec(ContainerSpec container, params string[] line) =>
@@ -101,9 +100,9 @@ internal sealed class ContainerHost : IAsyncDisposable
     public async Task WaitForAsync(Command probe)
     {
         var waited = Stopwatch.StartNew();
-        while (await probe.RunAsync(_timeout) is (not 0, var output))
+        while (await probe.RunAsync(Hang.Limit) is (not 0, var output))
         {
-            if (waited.Elapsed > _timeout || _running.Exists(process => process.HasExited))
+            if (waited.Elapsed > Hang.Limit || _running.Exists(process => process.HasExited))
                 Assert.Fail(output + Logs);
             await Task.Delay(500);
         }

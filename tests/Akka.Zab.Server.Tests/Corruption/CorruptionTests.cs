@@ -17,7 +17,8 @@ public sealed class CorruptionTests(ITestOutputHelper output)
     static readonly int[] _ciSeeds = [2, 110, 98, 20, 3, 27];
     static readonly DamageKind[] _kinds = [DamageKind.BitFlip, DamageKind.BitFlip, DamageKind.Truncation, DamageKind.BitFlip, DamageKind.Deletion, DamageKind.Truncation];
 
-    readonly string _root = Directory.CreateTempSubdirectory("zab-corruption-").FullName;
+    // A failure keeps the damaged data too.
+    readonly TestFolder _root = new("corruption");
 
     [Fact]
     public async Task A_single_corruption_of_one_server_loses_no_acknowledged_write()
@@ -45,7 +46,7 @@ public sealed class CorruptionTests(ITestOutputHelper output)
         }
 
         Assert.True(failures.IsEmpty, $"{failures.Count} cases failed; their data and logs are in {_root}.\n{string.Join('\n', failures)}");
-        Directory.Delete(_root, recursive: true);
+        _root.Dispose();
     }
 
     static IEnumerable<int> Seeds()

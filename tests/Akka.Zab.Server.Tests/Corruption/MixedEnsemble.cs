@@ -18,8 +18,6 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
 
     public static readonly int[] All = [Intact, Damaged, Lagging];
 
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     readonly int[] _ports = FreePorts.Of(6);
     readonly Dictionary<int, (ActorSystem System, Task Released)> _systems = [];
     ZabProcess? _process;
@@ -57,7 +55,7 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
         }
         else if (_systems.Remove(id, out var server))
         {
-            await Task.WhenAll(server.System.Terminate(), server.Released).WaitAsync(_timeout);
+            await Task.WhenAll(server.System.Terminate(), server.Released).WaitAsync(Hang.Limit);
         }
     }
 
@@ -70,7 +68,8 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
 
     public Task<ZabClient> ConnectAsync(int id) => ZabClient.ConnectAsync(ClientAddress(id));
 
-    public async Task<bool> ServesAsync(int id) => (await ServerReport.AskAsync(ClientAddress(id), _timeout, CancellationToken.None)).Serves;
+    public async Task<bool> ServesAsync(int id) =>
+        (await ServerReport.AskAsync(ClientAddress(id), Hang.Limit, CancellationToken.None)).Serves;
 
     public async Task WaitUntilServingAsync(params int[] ids)
     {
@@ -80,8 +79,8 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
     /// <summary>Waits for a condition. Fails at once if a server ends by itself.</summary>
     public async Task WaitAsync(string what, Func<Task<bool>> holds)
     {
-        if (!await Poll.HoldsAsync(CheckAsync, _timeout, intervalMs: 20))
-            Assert.Fail($"This did not hold within {_timeout.TotalSeconds} s: {what}.");
+        if (!await Poll.HoldsAsync(CheckAsync, Hang.Limit, intervalMs: 20))
+            Assert.Fail($"This did not hold within {Hang.Limit.TotalSeconds} s: {what}.");
 
         async Task<bool> CheckAsync()
         {
@@ -103,13 +102,13 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
 
     string WriteConfiguration(int id)
     {
-        var members = All.Select(member => $$"""{ id = {{member}}, address = "akka.tcp://zab@127.0.0.1:{{_ports[member - Intact + 3]}}" }""");
+        var members = new MemberList(_ports[3..]) { FirstId = Intact };
         var file = Path.Combine(folder, $"{id}.conf");
         File.WriteAllText(file, $$"""
-            akka.actor.provider = remote
+            {{members.Hocon}}
+            akka { actor.provider = remote, loglevel = INFO }
             akka.zab {
               server-id = {{id}}
-              members = [{{string.Join(", ", members)}}]
               data-dir = "{{Path.Combine(folder, $"{id}")}}"
               client-port { host = "127.0.0.1", port = {{_ports[id - Intact]}} }
               # A server explains why there is no leader once it resends its vote at the longest interval.

@@ -5,12 +5,11 @@ namespace Akka.Zab.Server.Tests.Dependents;
 /// <summary>A process of a system that depends on ZooKeeper, with a temporary folder and an HTTP port on loopback.</summary>
 internal sealed class DependentProcess(string name) : IDisposable
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
-
-    readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = _timeout };
+    readonly TestFolder _folder = new("dependent");
+    readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Hang.Limit };
     Process? _process;
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-dependent-").FullName;
+    public string Folder => _folder;
 
     public int HttpPort { get; } = FreePorts.One();
 
@@ -39,7 +38,7 @@ internal sealed class DependentProcess(string name) : IDisposable
     /// <param name="condition">The condition.</param>
     public async Task WaitUntilAsync(string expectation, Func<Task<bool>> condition)
     {
-        if (!await Poll.HoldsAsync(CheckAsync, _timeout, intervalMs: 100)) Fail($"timed out after {_timeout}");
+        if (!await Poll.HoldsAsync(CheckAsync, Hang.Limit, intervalMs: 100)) Fail($"timed out after {Hang.Limit}");
 
         async Task<bool> CheckAsync()
         {
@@ -64,6 +63,6 @@ internal sealed class DependentProcess(string name) : IDisposable
         Kill();
         _process?.Dispose();
         _http.Dispose();
-        Directory.Delete(Folder, recursive: true);
+        _folder.Dispose();
     }
 }

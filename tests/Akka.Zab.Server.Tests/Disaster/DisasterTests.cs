@@ -114,7 +114,7 @@ public sealed class DisasterTests
 
     private static Task<string> WaitUntilServingAsync(ServiceHosts hosts, string[] site) => Poll.ForAsync(
         () => hosts.RunAsync($"{Login}; zab status --servers {Servers(site)} || true"),
-        static status => Regex.Count(status, @"(?m)^.*:2281 .* (leader|follower) ") == 3, ServiceHosts.Timeout, 2000);
+        static status => Regex.Count(status, @"(?m)^.*:2281 .* (leader|follower) ") == 3, Hang.Limit, 2000);
 
     private static string Servers(string[] hosts) =>
         string.Join(',', hosts.Select(static host => $"{host}.example.com:2281"));

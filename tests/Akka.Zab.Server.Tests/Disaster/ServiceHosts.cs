@@ -13,8 +13,6 @@ internal sealed class ServiceHosts
     /// <summary>The operator's working folder, which all hosts see.</summary>
     public const string Folder = "/run/operator";
 
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
-
     // The service's account may be unable to reach the program and .NET where they are installed.
     private const string Prepare = """
         mount -t tmpfs -o mode=755 none /run
@@ -96,7 +94,7 @@ internal sealed class ServiceHosts
     {
         Assert.DoesNotContain(_holders, static holder => holder.HasExited);
         var (exitCode, output) = await (command with { Folder = Folder })
-            .With("PATH", "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin").RunAsync(Timeout);
+            .With("PATH", "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin").RunAsync(Hang.Limit);
         await File.AppendAllTextAsync("/run/logs/operator.log", $"{DateTime.UtcNow:T} {command}\n{output}\n");
         Assert.True(exitCode == 0, $"{command}\n{output}");
         return output;

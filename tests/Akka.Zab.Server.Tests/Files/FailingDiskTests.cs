@@ -21,9 +21,9 @@ public sealed class FailingDiskTests : IDisposable
         ScheduledBackups, SegmentTail, LaterBackup,
     ];
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ToolFact("/usr/bin/gcc", "/proc/version")]
     public async Task Every_failure_is_reported_and_keeps_the_older_data()
@@ -33,7 +33,7 @@ public sealed class FailingDiskTests : IDisposable
         new Command("gcc", "-shared", "-fPIC", "-o", library, source).Run();
 
         var (exitCode, output) = await Command.For(typeof(FailingDiskTests).Assembly, Mode, _folder)
-            .With("LD_PRELOAD", library).RunAsync(TimeSpan.FromMinutes(5));
+            .With("LD_PRELOAD", library).RunAsync(Hang.Limit);
 
         Assert.True(exitCode == 0, output);
         Assert.All(_writers, writer => Assert.Contains($"{writer.Method.Name}-Sync-2", output));

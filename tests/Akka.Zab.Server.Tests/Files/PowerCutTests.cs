@@ -9,8 +9,6 @@ namespace Akka.Zab.Server.Tests.Files;
 [Trait("Tier", "System")]
 public sealed class PowerCutTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-
     [ToolFact(LoopDisk.Mkfs, LoopDisk.LoopControl)]
     public async Task The_device_has_every_acknowledged_row_across_checkpoints_and_an_election()
     {
@@ -58,7 +56,7 @@ public sealed class PowerCutTests
         {
             await Poll.ForAsync(
                 () => new Command("ps", "-L", "-o", "state=", "-p", $"{process}").OutputAsync(),
-                static states => states.All(state => state is 'T' or '\n'), Timeout);
+                static states => states.All(state => state is 'T' or '\n'), Hang.Limit);
             acknowledged = HighWaterMark.Read(Path.Combine(disk.Folder, "high-water-mark"), 1);
             copy = disk.CopyTo(Path.Combine(servers.Folder, "copy"));
         }

@@ -11,12 +11,12 @@ public sealed class RecoveryTests : IAsyncLifetime
 {
     static readonly ZabClientOptions _options = new()
     {
-        ConnectTimeout = TimeSpan.FromSeconds(60),
+        ConnectTimeout = Hang.Limit,
         SessionTimeout = TimeSpan.FromSeconds(40),
         Credentials = [new AddAuth("digest", "operator:secret"u8.ToArray())],
     };
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
     readonly List<ZabProcess> _servers = [];
     readonly List<ZabClient> _clients = [];
     int[] _ports = FreePorts.Of(6);
@@ -29,7 +29,7 @@ public sealed class RecoveryTests : IAsyncLifetime
     {
         foreach (var client in _clients) await client.DisposeAsync();
         foreach (var server in _servers) await server.DisposeAsync();
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -133,11 +133,11 @@ public sealed class RecoveryTests : IAsyncLifetime
     string[] Settings(string name, int id)
     {
         var file = Path.Combine(_folder, $"{name}{id}.conf");
-        var members = Enumerable.Range(1, 3).Select(member => $$"""{ id = {{member}}, address = "akka.tcp://zab@127.0.0.1:{{_ports[member + 2]}}" }""");
         File.WriteAllText(file, $$"""
+            {{new MemberList(_ports[3..]).Hocon}}
+            akka.loglevel = INFO
             akka.zab {
               server-id = {{id}}
-              members = [{{string.Join(", ", members)}}]
               client-port { host = "127.0.0.1", port = {{_ports[id - 1]}} }
             }
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[id + 2]}} }

@@ -21,7 +21,7 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
 
     readonly FolderOfFiles _files = new();
     readonly List<ActorSystem> _applications = [];
-    readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
+    readonly CancellationTokenSource _limit = new(Hang.Limit);
     readonly int _port = FreePorts.InARow(4);
     InProcessServer? _server;
 
@@ -60,7 +60,7 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
             Cluster.Cluster.Get(node).RegisterOnMemberUp(up.SetResult);
             return up.Task.WaitAsync(_limit.Token);
         }));
-        await nodes[0].ActorSelection($"{nodes[1].Provider.DefaultAddress}/user").ResolveOne(RawPeer.Timeout);
+        await nodes[0].ActorSelection($"{nodes[1].Provider.DefaultAddress}/user").ResolveOne(Hang.Limit);
         await DialAsync(_server!.System, Start(Orders).Provider.DefaultAddress);
 
         await using var writer = await ConnectAsync(nodes[0]);
@@ -178,7 +178,7 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
     }
 
     Task<ZabClient> ConnectAsync(ActorSystem system) =>
-        ZabClient.ConnectAsync(system, [$"{Server}"], new() { ConnectTimeout = RawPeer.Timeout }, _limit.Token);
+        ZabClient.ConnectAsync(system, [$"{Server}"], new() { ConnectTimeout = Hang.Limit }, _limit.Token);
 
     string PathOf(string file) => Path.Combine(_files.Folder, file).Replace('\\', '/');
 

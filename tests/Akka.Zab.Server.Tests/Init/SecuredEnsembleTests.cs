@@ -15,8 +15,6 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
 {
     const string NewSecret = "the-secret-after-the-rotation";
 
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     readonly SecuredEnsemble _servers = new();
 
     public ValueTask DisposeAsync() => _servers.DisposeAsync();
@@ -31,7 +29,12 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
         await _servers.StartAsync();
         await using var client = await ZabClient.ConnectAsync(
             _servers.Hosts,
-            new ZabClientOptions { Tls = Tls("clients/app.p12"), SessionTimeout = TimeSpan.FromSeconds(40), ConnectTimeout = _timeout });
+            new ZabClientOptions
+            {
+                Tls = Tls("clients/app.p12"),
+                SessionTimeout = TimeSpan.FromSeconds(40),
+                ConnectTimeout = Hang.Limit,
+            });
         await client.CreateAsync("/alive", [], CreateMode.Ephemeral, [new Acl(Permissions.All, "x509", "CN=app")]);
         var session = client.SessionId;
         using var done = new CancellationTokenSource();
@@ -53,14 +56,14 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
                 await _servers.KillAsync(id);
                 if (id == 1 && secret == old) await AsAdminAsync("! $ZAB status --can-stop 2");
                 // With server 2 down, this write needs two servers that are at different steps.
-                await CreateAsync(client).WaitAsync(_timeout);
+                await CreateAsync(client).WaitAsync(Hang.Limit);
                 File.AppendAllText(PathOf($"server-{id}/zab.conf"), $"akka.zab {{ secret = \"{secret}\", accepted-secret = \"{accepted}\" }}\n");
                 await _servers.StartAsync(id);
             }
         }
 
         await done.CancelAsync();
-        var acknowledged = await writing.WaitAsync(_timeout);
+        var acknowledged = await writing.WaitAsync(Hang.Limit);
         Assert.NotEmpty(acknowledged);
         Assert.All(await Task.WhenAll(acknowledged.Select(path => client.ExistsAsync(path))), stat => Assert.NotNull(stat));
         Assert.Equal((session, session), (client.SessionId, (await client.ExistsAsync("/alive"))?.EphemeralOwner ?? 0));

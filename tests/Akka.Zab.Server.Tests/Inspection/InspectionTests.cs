@@ -14,11 +14,11 @@ namespace Akka.Zab.Server.Tests.Inspection;
 /// <summary><c>zab inspect</c> and <c>zab du</c>.</summary>
 public sealed class InspectionTests(ScriptServer server) : IClassFixture<ScriptServer>, IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
     string Data => Path.Combine(_folder, "1");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(ReleasedData.Folders), MemberType = typeof(ReleasedData))]

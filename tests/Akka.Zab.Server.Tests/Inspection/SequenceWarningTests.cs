@@ -57,7 +57,7 @@ public sealed class SequenceWarningTests
         using var log = Inbox.Create(system);
         system.EventStream.Subscribe(log.Receiver, typeof(Warning));
         var replica = system.ActorOf(ReplicaActor.Props());
-        var timeout = TimeSpan.FromSeconds(60);
+        var timeout = Hang.Limit;
 
         replica.Tell(new ResetReplica(snapshot.Finish()));
 

@@ -19,7 +19,7 @@ public sealed class StoredSourceTests : IAsyncLifetime
 
     const string Data = "1";
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-source-").FullName;
+    readonly TestFolder _folder = new("source");
 
     string Settings => $"akka.zab {{ server-id = 1, data-dir = \"{At("restored")}\" }}";
 
@@ -31,7 +31,7 @@ public sealed class StoredSourceTests : IAsyncLifetime
 
     public Task DisposeAsync()
     {
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
         return Task.CompletedTask;
     }
 
@@ -219,7 +219,7 @@ public sealed class StoredSourceTests : IAsyncLifetime
         Assert.Equal(1, (await RunAsync([.. restore, "--epoch-jump", "2000000000"])).ExitCode);
 
         var system = ActorSystem.Create("zab", config);
-        Assert.Contains("did not finish", await Zab.Get(system).WhenStopped.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Contains("did not finish", await Zab.Get(system).WhenStopped.WaitAsync(Hang.Limit));
         await system.Terminate();
         Assert.Contains("did not finish", (await RunAsync("begin", "--yes", "--config", At("zab.conf"))).Errors);
         Assert.Contains("did not finish", (await RunAsync("verify", At("restored"))).Errors);

@@ -9,7 +9,9 @@ internal sealed class HandwrittenFiles : IDisposable
 {
     public static readonly object[] OpenAcl = [1, 31, "world", "anyone"];
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-zookeeper-").FullName;
+    private readonly TestFolder _folder = new("zookeeper");
+
+    public string Folder => _folder;
 
     public ZooKeeperData Read() => ZooKeeperReader.Read([ZooKeeperSource.Resolve(Folder)]);
 
@@ -45,7 +47,7 @@ internal sealed class HandwrittenFiles : IDisposable
         return path;
     }
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     public static byte[] Encode(object[] fields)
     {

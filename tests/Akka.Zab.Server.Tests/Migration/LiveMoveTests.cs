@@ -9,9 +9,9 @@ namespace Akka.Zab.Server.Tests.Migration;
 [Trait("Tier", "System")]
 public sealed class LiveMoveTests(ITestOutputHelper output) : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ToolFact(ZooKeeperProcess.Java, ZooKeeperProcess.Jar, MovingClient.Javac, MovingClient.Curator, MovingClient.Python, MovingClient.Kazoo)]
     public async Task Clients_keep_their_writes_sessions_locks_and_watches()
@@ -81,7 +81,7 @@ public sealed class LiveMoveTests(ITestOutputHelper output) : IDisposable
     {
         foreach (var follower in followers)
         {
-            using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            using var timeout = new CancellationTokenSource(Hang.Limit);
             while (!(await follower.LineAsync($"following {leader}:")).Contains("digests agree")) timeout.Token.ThrowIfCancellationRequested();
         }
     }

@@ -10,7 +10,8 @@ public sealed class ObserverSessionTests : IDisposable
     readonly List<ObserverEvent> _events = [];
     readonly QuorumConnection _connection;
 
-    public ObserverSessionTests() => _connection = QuorumConnection.Open(_leader.QuorumPort, new([], 1, TimeSpan.FromSeconds(60)), default);
+    public ObserverSessionTests() =>
+        _connection = QuorumConnection.Open(_leader.QuorumPort, new([], 1, Hang.Limit), default);
 
     public void Dispose()
     {

@@ -47,14 +47,14 @@ internal sealed class ScriptedLeader : IDisposable
     public async Task ServeAsync(params object[][] packets)
     {
         _learner?.Dispose();
-        _learner = await _quorum.AcceptSocketAsync().WaitAsync(TimeSpan.FromSeconds(60));
+        _learner = await _quorum.AcceptSocketAsync().WaitAsync(Hang.Limit);
         await _learner.SendAsync(Encode(packets));
     }
 
     /// <summary>Answers the next connection with a text, and closes it.</summary>
     public async Task AnswerAsync(string text)
     {
-        using var client = await _quorum.AcceptSocketAsync().WaitAsync(TimeSpan.FromSeconds(60));
+        using var client = await _quorum.AcceptSocketAsync().WaitAsync(Hang.Limit);
         await client.ReceiveAsync(new byte[1024]);
         await client.SendAsync(Encoding.UTF8.GetBytes(text));
     }

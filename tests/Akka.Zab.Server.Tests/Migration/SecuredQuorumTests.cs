@@ -7,9 +7,9 @@ namespace Akka.Zab.Server.Tests.Migration;
 [Trait("Tier", "System")]
 public sealed class SecuredQuorumTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [ToolFact(ZooKeeperProcess.Java, ZooKeeperProcess.Jar)]
     public async Task Quorum_TLS_is_followed_only_if_both_sides_trust_each_other()

@@ -5,14 +5,12 @@ namespace Akka.Zab.Server.Tests.Migration;
 
 public sealed class ZooKeeperObserverTests
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task A_reconfiguration_is_reported_and_the_first_configuration_is_not()
     {
         using var leader = new ScriptedLeader();
         using var stop = new CancellationTokenSource();
-        var observer = new ZooKeeperObserver(new([leader.QuorumPort], 1, _timeout), _ => { }, () => false);
+        var observer = new ZooKeeperObserver(new([leader.QuorumPort], 1, Hang.Limit), _ => { }, () => false);
         var reported = new TaskCompletionSource<ZooKeeperEnsemble>(TaskCreationOptions.RunContinuationsAsynchronously);
         observer.Reconfigured += ensemble => reported.TrySetResult(ensemble);
         var running = Task.Run(() => observer.Run(stop.Token));
@@ -21,7 +19,7 @@ public sealed class ZooKeeperObserverTests
             LeaderInfo(1), Snap(At(1, 1)), NewLeader(1, $"server.1={leader.Address}"), UpToDate, Ping(At(1, 1)),
             Inform(HandwrittenFiles.Record(At(1, 2), 16, "/zookeeper/config", $"server.2={leader.Address}", -1)));
 
-        Assert.Equal(2, Assert.Single((await reported.Task.WaitAsync(_timeout)).Voters).Id);
+        Assert.Equal(2, Assert.Single((await reported.Task.WaitAsync(Hang.Limit)).Voters).Id);
         await stop.CancelAsync();
         await running;
     }
@@ -31,7 +29,7 @@ public sealed class ZooKeeperObserverTests
     {
         using var leader = new ScriptedLeader();
         using var stop = new CancellationTokenSource();
-        using var connection = QuorumConnection.Open(leader.QuorumPort, new([], 1, _timeout), stop.Token);
+        using var connection = QuorumConnection.Open(leader.QuorumPort, new([], 1, Hang.Limit), stop.Token);
 
         stop.Cancel();
 
@@ -42,8 +40,8 @@ public sealed class ZooKeeperObserverTests
     public async Task A_standalone_server_is_refused_with_the_command_that_moves_it()
     {
         using var server = new ScriptedLeader();
-        using var stop = new CancellationTokenSource(_timeout);
-        var observer = new ZooKeeperObserver(new([server.QuorumPort], 1, _timeout), _ => { }, () => false);
+        using var stop = new CancellationTokenSource(Hang.Limit);
+        var observer = new ZooKeeperObserver(new([server.QuorumPort], 1, Hang.Limit), _ => { }, () => false);
         var running = Task.Run(() => observer.Run(stop.Token));
 
         // The observer tries its handshake, SASL, and then srvr.

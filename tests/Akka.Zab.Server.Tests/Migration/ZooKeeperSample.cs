@@ -24,6 +24,7 @@ internal sealed class ZooKeeperSample : IDisposable
         "numChildren", "pzxid",
     ];
 
+    private readonly TestFolder _folder = new("zookeeper");
     private readonly Lazy<JsonElement> expected;
 
     public ZooKeeperSample(string kind)
@@ -36,7 +37,7 @@ internal sealed class ZooKeeperSample : IDisposable
     }
 
     /// <summary>The dataDir.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-zookeeper-").FullName;
+    public string Folder => _folder;
 
     /// <summary>The dataLogDir; null if the logs are beside the snapshots.</summary>
     public string? LogFolder { get; }
@@ -76,7 +77,7 @@ internal sealed class ZooKeeperSample : IDisposable
         }
     }
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     private static string Show(JsonProperty znode, long lifetime) => Show(
         znode.Name,

@@ -97,7 +97,7 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
 
     async Task FailsAsync(ClientTls? tls, string cause, string? address = null) => Assert.Contains(
         cause, (await Assert.ThrowsAsync<RefusedException>(
-            () => ConnectAsync(address ?? server.Secure, tls).WaitAsync(TimeSpan.FromMinutes(1)))).Message);
+            () => ConnectAsync(address ?? server.Secure, tls).WaitAsync(Hang.Limit))).Message);
 
     // Without a timeout, only the diagnosis can end the attempt.
     static Task<ZabClient> ConnectAsync(string servers, ClientTls? tls) => SessionConnector.ConnectAsync(

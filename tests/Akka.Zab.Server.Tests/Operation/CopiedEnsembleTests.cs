@@ -11,7 +11,6 @@ namespace Akka.Zab.Server.Tests.Operation;
 public sealed class CopiedEnsembleTests : IAsyncLifetime
 {
     private const string Warning = "does not contact";
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly int[] Ids = SecuredEnsemble.Ids;
 
     private readonly SecuredEnsemble _ensemble = new() { Options = ["--seed-nodes-for", "orders"] };
@@ -46,7 +45,8 @@ public sealed class CopiedEnsembleTests : IAsyncLifetime
         async Task ServeApartAsync()
         {
             await Task.WhenAll(Ids.Select(_ensemble.StartAsync));
-            await Poll.UntilAsync(() => Ids.Count(id => _ensemble[id].Output.Contains("Welcome from")) >= 2, Timeout);
+            await Poll.UntilAsync(
+                () => Ids.Count(id => _ensemble[id].Output.Contains("Welcome from")) >= 2, Hang.Limit);
             Assert.Contains("addresses are not contacted", await _ensemble.RunAsync("status"));
             await _ensemble.RunAsync("stat", "/orders");
             Assert.DoesNotContain(_originals, static listener => listener.Pending());
@@ -61,7 +61,7 @@ public sealed class CopiedEnsembleTests : IAsyncLifetime
         Move(3);
 
         var serving = _ensemble.StartAsync(3);
-        await Poll.UntilAsync(() => serving.IsCompleted || _ensemble[3].Output.Contains(Warning), Timeout);
+        await Poll.UntilAsync(() => serving.IsCompleted || _ensemble[3].Output.Contains(Warning), Hang.Limit);
         Assert.False(serving.IsCompleted);
         await CorrectAsync(3);
         await serving;

@@ -7,7 +7,7 @@ namespace Akka.Zab.Server.Tests.Operation;
 [Trait("Tier", "System")]
 public sealed class IncidentTests : IAsyncLifetime
 {
-    readonly ServerProcesses _servers = new();
+    readonly ServerProcesses _servers = new() { HasShippedTimes = true };
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -55,7 +55,7 @@ public sealed class IncidentTests : IAsyncLifetime
         await client.DeleteAsync("/a");
         await ExpectAsync(true, "");
 
-        await Poll.UntilAsync(() => CanStopAsync(3), TimeSpan.FromMinutes(2));
+        await Poll.UntilAsync(() => CanStopAsync(3), Hang.Limit);
         ZabProcess.Signal(third.Id, "KILL");
         await ExpectAsync(true, "NotRunning 3");
         await using var later = await ZabClient.ConnectAsync(_servers.ClientAddress(1));
@@ -120,7 +120,7 @@ public sealed class IncidentTests : IAsyncLifetime
         var survey = new EnsembleSurvey((hosts ?? _servers.Hosts).Split(','), null, WordClient.DefaultTimeout(null));
         Health.Diagnosis last = null!;
         await Poll.ForAsync(
-            ReadAsync, found => found == (canWrite, findings), TimeSpan.FromMinutes(2), intervalMs: 300);
+            ReadAsync, found => found == (canWrite, findings), Hang.Limit, intervalMs: 300);
         return last;
 
         async Task<(bool?, string)> ReadAsync()

@@ -12,8 +12,6 @@ namespace Akka.Zab.Server.Tests.Operation;
 [Trait("Tier", "System")]
 public sealed class MaintenanceTests : IDisposable
 {
-    private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
-
     private readonly FolderOfFiles _files = new();
 
     private string Backup => Path.Combine(_files.Folder, "zab.backup");
@@ -52,7 +50,7 @@ public sealed class MaintenanceTests : IDisposable
         await SucceedsAsync(["history", "/orders/a", .. login]);
         await SucceedsAsync(["backup", Backup, .. login]);
         await Poll.ForAsync(
-            () => GetAsync("metrics"), text => Regex.IsMatch(text, @"\nsnapshottime_count\S* [1-9]"), _timeout, 500);
+            () => GetAsync("metrics"), text => Regex.IsMatch(text, @"\nsnapshottime_count\S* [1-9]"), Hang.Limit, 500);
         foreach (var path in (string[])["health/ready", "commands/mntr", "locks"]) await GetAsync(path);
         Assert.DoesNotContain("Could not load", servers[1].Output + servers[3].Output);
 
@@ -102,7 +100,7 @@ public sealed class MaintenanceTests : IDisposable
     }
 
     private static Task<string> UntilAsync(string text, params string[] arguments) => Poll.ForAsync(
-        async () => (await ZabProcess.RunAsync(arguments)).Output, output => output.Contains(text), _timeout, 1000);
+        async () => (await ZabProcess.RunAsync(arguments)).Output, output => output.Contains(text), Hang.Limit, 1000);
 
     private static async Task SucceedsAsync(params string[] arguments)
     {

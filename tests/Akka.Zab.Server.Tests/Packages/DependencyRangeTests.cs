@@ -8,9 +8,9 @@ namespace Akka.Zab.Server.Tests.Packages;
 [Trait("Tier", "System")]
 public sealed class DependencyRangeTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-nuspecs-").FullName;
+    readonly TestFolder _folder = new("nuspecs");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Packages_exclude_Akka_1_6_and_depend_on_exactly_their_own_version_of_each_other()

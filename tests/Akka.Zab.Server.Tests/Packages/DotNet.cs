@@ -3,8 +3,6 @@ namespace Akka.Zab.Server.Tests.Packages;
 /// <summary>The SDK's own commands.</summary>
 internal static class DotNet
 {
-    static readonly TimeSpan _lineTimeout = TimeSpan.FromMinutes(2);
-
     /// <summary>Runs one to its end, and returns what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message has what it printed.</exception>
     public static Task<string> RunAsync(string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
@@ -20,7 +18,7 @@ internal static class DotNet
         var failure = "exited";
         try
         {
-            while (await process.StandardOutput.ReadLineAsync().WaitAsync(_lineTimeout) is { } line)
+            while (await process.StandardOutput.ReadLineAsync().WaitAsync(Hang.Limit) is { } line)
             {
                 if (line.Contains(text, StringComparison.Ordinal)) return line;
                 output.Add(line);
@@ -28,7 +26,7 @@ internal static class DotNet
         }
         catch (TimeoutException)
         {
-            failure = $"was silent for {_lineTimeout}";
+            failure = $"was silent for {Hang.Limit}";
         }
         finally
         {

@@ -20,7 +20,7 @@ public sealed class PackagesTests : IDisposable
         "Akka.Zab.Client.Hosting", "Akka.Zab.TestKit", "Akka.Zab.Server",
     ];
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-packages-").FullName;
+    readonly TestFolder _folder = new("packages");
     readonly Dictionary<string, string> _environment;
 
     public PackagesTests()
@@ -47,7 +47,7 @@ public sealed class PackagesTests : IDisposable
 
     string Source => Path.Combine(_folder, "source");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task The_installed_program_starts_three_servers_and_the_programs_of_the_manual_run()

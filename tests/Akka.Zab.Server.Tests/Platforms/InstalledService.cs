@@ -11,8 +11,6 @@ internal sealed class InstalledService : IAsyncDisposable
     private const int GENERIC_ALL = 0x10000000, SERVICE_WIN32_OWN_PROCESS = 0x10, SERVICE_DEMAND_START = 3;
     private const int SERVICE_CONTROL_STOP = 1, SERVICE_STOPPED = 1, SERVICE_RUNNING = 4, ERROR_PROCESS_ABORTED = 1067;
 
-    private static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
-
     private readonly nint _manager, _service;
     private readonly Process? _process;
 
@@ -31,7 +29,7 @@ internal sealed class InstalledService : IAsyncDisposable
     }
 
     public Task WhenRunningAsync() =>
-        Poll.ForAsync(() => Task.FromResult(Query()), static status => status.State == SERVICE_RUNNING, _timeout);
+        Poll.ForAsync(() => Task.FromResult(Query()), static status => status.State == SERVICE_RUNNING, Hang.Limit);
 
     /// <summary>Waits for the end of the process. Returns the code of its stop; null if it reported none.</summary>
     public async Task<int?> WhenStoppedAsync()
@@ -100,7 +98,7 @@ internal sealed class InstalledService : IAsyncDisposable
     [DllImport(Advapi, SetLastError = true)]
     private static extern bool CloseServiceHandle(nint handle);
 
-    private Task WhenExitedAsync() => _process?.WaitForExitAsync().WaitAsync(_timeout) ?? Task.CompletedTask;
+    private Task WhenExitedAsync() => _process?.WaitForExitAsync().WaitAsync(Hang.Limit) ?? Task.CompletedTask;
 
     private Status Query()
     {

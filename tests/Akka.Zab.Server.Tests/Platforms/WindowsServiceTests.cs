@@ -43,10 +43,9 @@ public sealed class WindowsServiceTests : IDisposable
     [OptInFact(WineLog)]
     public async Task A_service_runs_and_stops_without_a_quorum()
     {
-        var members = FreePorts.Of(3)
-            .Select(static (port, index) => $"{{ id = {index + 1}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
+        var members = new MemberList(FreePorts.Of(3));
         await using var service = Start(
-            $"akka.zab {{ server-id = 1, members = [{string.Join(", ", members)}] }}", "--data", Data);
+            $"{members.Hocon}\nakka {{ loglevel = INFO, zab.server-id = 1 }}", "--data", Data);
         await service.WhenRunningAsync();
         await LoggedAsync("ZooKeeper clients");
 
@@ -132,5 +131,5 @@ public sealed class WindowsServiceTests : IDisposable
     }
 
     private Task<string> LoggedAsync(string text) =>
-        Poll.ForAsync(() => Task.FromResult(Read(Log)), log => log.Contains(text), TimeSpan.FromMinutes(2));
+        Poll.ForAsync(() => Task.FromResult(Read(Log)), log => log.Contains(text), Hang.Limit);
 }

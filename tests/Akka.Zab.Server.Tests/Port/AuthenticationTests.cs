@@ -42,7 +42,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
             from uid in new[] { 4711, AddressUidExtension.Uid(pair.As.System) }
             select RawPeer.ConnectAsync(pair.To.Address, pair.As.Address, uid));
         foreach (var impostor in impostors) impostor.Tell("/user/zab/standing", Messages.Of(new HealthProbe(0)));
-        for (var i = 0; i < 20; i++) await client.SetDataAsync("/a", [1]).WaitAsync(RawPeer.Timeout);
+        for (var i = 0; i < 20; i++) await client.SetDataAsync("/a", [1]).WaitAsync(Hang.Limit);
 
         Assert.All(impostors, impostor => Assert.Empty(impostor.Received));
         Assert.Equal(epoch, (await Zab.Get(first.System).StatusAsync()).Epoch);
@@ -97,7 +97,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
         there.Tell(new Propose(1, 1, 1, 1, [1], 0));
         there.Tell("anybody may read this");
 
-        Assert.Equal("anybody may read this", await inbox.Reader.ReadAsync().AsTask().WaitAsync(RawPeer.Timeout));
+        Assert.Equal("anybody may read this", await inbox.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
         new Hosting.PeerDirectory(server.System, Zab.Get(server.System).Settings).Update(
             new Protocol.Ensemble([new Protocol.Member(2, MemberRole.Participant) { Host = future.Host!, Port = future.Port!.Value }]));
 
-        await early.Closed.WaitAsync(RawPeer.Timeout);
+        await early.Closed.WaitAsync(Hang.Limit);
         await server.WarnsAsync($"it claims to be {future}, but this server cannot connect to that address");
     }
 

@@ -9,7 +9,7 @@ namespace Akka.Zab.Server.Tests.Port;
 /// <summary>A server with the program's own configuration and a secret, in the test's process.</summary>
 internal sealed class InProcessServer : IAsyncDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-port-").FullName;
+    readonly TestFolder _folder = new("port");
     readonly ConcurrentDictionary<string, TaskCompletionSource> _awaited = [];
     ServerSystem? _server;
 
@@ -26,14 +26,14 @@ internal sealed class InProcessServer : IAsyncDisposable
         int id, int[] ports, string settings = "", KnownNodes? knownNodes = null)
     {
         var server = new InProcessServer();
-        var members = ports.Select((port, i) => $"{{ id = {i + 1}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
         var file = Path.Combine(server._folder, "zab.conf");
         await File.WriteAllTextAsync(file, $$"""
-            akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [] }
+            {{new MemberList(ports).Hocon}}
+            {{FixtureSettings.ClusterNode}}
+            akka { stdout-loglevel = OFF, loggers = [] }
             akka.extensions = ["{{typeof(Observer).FullName}}, {{typeof(Observer).Assembly.GetName().Name}}"]
             akka.zab {
               server-id = {{id}}
-              members = [{{string.Join(", ", members)}}]
               secret = "only the servers know this"
               client-port { host = "127.0.0.1", port = 0 }
             }
@@ -55,20 +55,22 @@ internal sealed class InProcessServer : IAsyncDisposable
     /// <summary>Stops the actor system, and keeps the data.</summary>
     public Task StopSystemAsync() => Interlocked.Exchange(ref _server, null)?.StopAsync() ?? Task.CompletedTask;
 
-    public Task ServingAsync() => Zab.Get(System).WhenServingAsync().WaitAsync(RawPeer.Timeout);
+    public Task ServingAsync() => Zab.Get(System).WhenServingAsync().WaitAsync(Hang.Limit);
 
     /// <summary>Completes when the log has a warning with this text, or had one.</summary>
     public Task WarnsAsync(string text)
     {
         var warned = _awaited.GetOrAdd(text, _ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         foreach (var earlier in Events) Check(earlier);
-        return warned.Task.WaitAsync(RawPeer.Timeout);
+        return warned.Task.WaitAsync(Hang.Limit);
     }
 
     public async ValueTask DisposeAsync()
     {
         await StopSystemAsync();
-        if (Directory.Exists(_folder)) Directory.Delete(_folder, recursive: true);
+        if (Directory.Exists(_folder))
+            await File.WriteAllLinesAsync(Path.Combine(_folder, "server.log"), Events.Select(static one => $"{one}"));
+        _folder.Dispose();
     }
 
     void Check(object happened)

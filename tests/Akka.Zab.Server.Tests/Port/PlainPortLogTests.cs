@@ -11,8 +11,6 @@ namespace Akka.Zab.Server.Tests.Port;
 
 public sealed class PlainPortLogTests
 {
-    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task A_TLS_client_is_logged_once_and_probes_are_not()
     {
@@ -24,12 +22,12 @@ public sealed class PlainPortLogTests
 
         using (var silent = new TcpClient()) await silent.ConnectAsync(port.Endpoint);
         // The port closes without an answer, so the command goes on to probe it with TLS.
-        await WordClient.AskAsync(address, "GET / HTTP/1.0\r\n\r\n", null, _timeout, CancellationToken.None);
+        await WordClient.AskAsync(address, "GET / HTTP/1.0\r\n\r\n", null, Hang.Limit, CancellationToken.None);
         Assert.Empty(log.Lines);
 
         var tls = new ClientTls(authorities: []);
         for (var i = 0; i < 3; i++)
-            await WordClient.AskAsync(address, "ruok", tls, _timeout, CancellationToken.None);
+            await WordClient.AskAsync(address, "ruok", tls, Hang.Limit, CancellationToken.None);
         Assert.Matches(@"^The client 127\.0\.0\.1:\d+ is refused: it uses TLS", Assert.Single(log.Lines));
     }
 

@@ -11,8 +11,6 @@ namespace Akka.Zab.Server.Tests.Port;
 /// <summary>A process without the secret that writes Akka.Remote's frames itself, to a server of the test.</summary>
 internal sealed class RawPeer : IDisposable
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-
     static int _lastUid;
 
     readonly TcpClient _socket = new() { NoDelay = true };
@@ -53,7 +51,7 @@ internal sealed class RawPeer : IDisposable
         peer.Closed = peer.ReceiveAsync();
         _ = peer.AnswerDialBacksAsync();
         peer.Send(ControlFrame.Handshake(peer.Address.WithProtocol("tcp"), uid ?? Interlocked.Increment(ref _lastUid)));
-        await Task.WhenAny(peer._greeted.Task, peer.Closed).WaitAsync(Timeout);
+        await Task.WhenAny(peer._greeted.Task, peer.Closed).WaitAsync(Hang.Limit);
         return peer;
     }
 
@@ -75,7 +73,7 @@ internal sealed class RawPeer : IDisposable
     /// <summary>The next message that matches; null if the connection ends first.</summary>
     public async Task<Remoting.Envelope?> NextAsync(Func<Remoting.Envelope, bool> matches)
     {
-        using var limit = new CancellationTokenSource(Timeout);
+        using var limit = new CancellationTokenSource(Hang.Limit);
         await foreach (var envelope in _unread.Reader.ReadAllAsync(limit.Token))
             if (matches(envelope)) return envelope;
         return null;

@@ -11,9 +11,9 @@ namespace Akka.Zab.Server.Tests.Released;
 [Trait("Tier", "System")]
 public sealed class ReleasedArchivesTests : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-released-").FullName;
+    readonly TestFolder _folder = new("released");
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("0.3", "größe=two", "zab.backup")]

@@ -8,8 +8,6 @@ namespace Akka.Zab.Server.Tests.Replacement;
 /// </summary>
 internal sealed class SteadyWriter : IAsyncDisposable
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     readonly ZabClient _client;
     readonly string _name;
     readonly long _session;
@@ -30,7 +28,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
     {
         for (var i = 0; i < 20; i++)
         {
-            var first = await Task.WhenAny(_next.Task, _running).WaitAsync(_timeout);
+            var first = await Task.WhenAny(_next.Task, _running).WaitAsync(Hang.Limit);
             await first;
             Assert.NotSame(_running, first);
         }

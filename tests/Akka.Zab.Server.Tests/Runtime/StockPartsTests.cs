@@ -15,8 +15,6 @@ public sealed class StockPartsTests
 {
     const string Stock = "stock.conf";
 
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Three_servers_keep_their_data_through_a_leader_kill_and_a_restart()
     {
@@ -64,10 +62,11 @@ public sealed class StockPartsTests
 
     static async Task<int> LeaderAsync(ExampleServers servers)
     {
-        using var timeout = new CancellationTokenSource(_timeout);
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         for (var id = 1; ; id = (id % 3) + 1)
         {
-            if ((await ServerReport.AskAsync(servers.ClientAddress(id), _timeout, timeout.Token)).Role == "leader") return id;
+            var report = await ServerReport.AskAsync(servers.ClientAddress(id), Hang.Limit, timeout.Token);
+            if (report.Role == "leader") return id;
             timeout.Token.ThrowIfCancellationRequested();
         }
     }
@@ -75,7 +74,7 @@ public sealed class StockPartsTests
     /// <summary>Runs one server of a file in this process, and returns the names of the types that do each job.</summary>
     static async Task<string[]> PartsInUseAsync(string file)
     {
-        var folder = Directory.CreateTempSubdirectory("zab-stock-").FullName;
+        using var folder = new TestFolder("stock");
         string[] alone =
         [
             "akka.loglevel=OFF", "akka.stdout-loglevel=OFF", "akka.zab.server-id=1", "akka.zab.members=[]", "akka.cluster.seed-nodes=[]",
@@ -85,7 +84,7 @@ public sealed class StockPartsTests
         var system = (ExtendedActorSystem)ActorSystem.Create(plan.SystemName, plan.Config);
         try
         {
-            await Zab.Get(system).WhenServingAsync().WaitAsync(_timeout);
+            await Zab.Get(system).WhenServingAsync().WaitAsync(Hang.Limit);
             var actors = Descendants(system.Provider.RootGuardian).ToList();
             object[] serialized =
                 [new object(), new Google.Protobuf.WellKnownTypes.Empty(), new Identify(null), new Dispatch.SysMsg.Terminate()];
@@ -102,8 +101,7 @@ public sealed class StockPartsTests
         }
         finally
         {
-            await system.Terminate().WaitAsync(_timeout);
-            Directory.Delete(folder, recursive: true);
+            await system.Terminate().WaitAsync(Hang.Limit);
         }
     }
 
@@ -120,6 +118,6 @@ public sealed class StockPartsTests
             .. new StackTrace().GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>()
                 .Where(type => type.Assembly == typeof(SocketTransport).Assembly).Select(type => type.DeclaringType ?? type),
         ]));
-        return found.Task.WaitAsync(_timeout);
+        return found.Task.WaitAsync(Hang.Limit);
     }
 }

@@ -126,7 +126,7 @@ public sealed class DeployedZooCfgTests : IDisposable
         await using var client = await ZabClient.ConnectAsync($"127.0.0.1:{ports[2]}", new ZabClientOptions
         {
             Tls = clients.ClientOptions(clients.Sign("CN=app")),
-            ConnectTimeout = TimeSpan.FromSeconds(60),
+            ConnectTimeout = Hang.Limit,
         });
 
         Assert.Contains($"server.2={host}:{ports[1]}:", Encoding.UTF8.GetString((await client.GetDataAsync("/zookeeper/config")).Data!));

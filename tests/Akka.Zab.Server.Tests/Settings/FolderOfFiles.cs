@@ -5,13 +5,11 @@ namespace Akka.Zab.Server.Tests.Settings;
 /// <summary>A temporary folder for settings files.</summary>
 public sealed class FolderOfFiles : IDisposable
 {
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-settings-").FullName;
+    readonly TestFolder _folder = new("settings");
 
-    public void Dispose()
-    {
-        ServerLogs.CopyFrom(Folder);
-        Directory.Delete(Folder, recursive: true);
-    }
+    public string Folder => _folder;
+
+    public void Dispose() => _folder.Dispose();
 
     /// <summary>The absolute path of a file, with this system's separators.</summary>
     public string PathOf(string name) => Path.Combine(Folder, name.Replace('/', Path.DirectorySeparatorChar));

@@ -185,7 +185,7 @@ public sealed class TrustAnchorTests : IDisposable
             ["command"] = await RefusalAsync(peer, true, async endpoint =>
             {
                 var tls = new ClientTls(TlsFiles.Open(authorities, null, null, null));
-                var (text, why, _) = await WordClient.AskAsync(endpoint, "ruok", tls, TimeSpan.FromMinutes(1), default);
+                var (text, why, _) = await WordClient.AskAsync(endpoint, "ruok", tls, Hang.Limit, default);
                 if (text != "imok") throw new AuthenticationException(why);
             }),
         };

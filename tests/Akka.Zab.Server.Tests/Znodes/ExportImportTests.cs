@@ -70,33 +70,31 @@ public sealed class ExportImportTests(ScriptServer server) : IClassFixture<Scrip
             new CreateTxn($"{_root}/ttl-0000000002", [], Acl.Open, 0, 3, 5_000_000),
         ];
         foreach (var (i, txn) in history.Index()) tree.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(1, 0) + i + 1, 0, 7, 0), txn));
-        var folder = Directory.CreateTempSubdirectory("zab-test-");
-        try
-        {
-            await File.WriteAllBytesAsync($"{folder}/backup", [.. SnapshotFile.Compress(tree.Commit(), DateTimeOffset.UnixEpoch).SelectMany(part => part)]);
+        using var folder = new TestFolder();
+        var parts = SnapshotFile.Compress(tree.Commit(), DateTimeOffset.UnixEpoch);
+        await File.WriteAllBytesAsync($"{folder}/backup", [.. parts.SelectMany(part => part)]);
 
-            var output = await server.RunAsync(
-                $"cd '{folder}' && $ZAB export / --from backup -o all.json >/dev/null && $ZAB import all.json --dry-run --json 2>errors");
+        var output = await server.RunAsync(
+            $"cd '{folder}' && $ZAB export / --from backup -o all.json >/dev/null "
+            + "&& $ZAB import all.json --dry-run --json 2>errors");
 
-            await using var file = File.OpenRead($"{folder}/all.json");
-            using var export = await SubtreeExport.LoadAsync(file);
-            Assert.Equal(
-                [ZnodeType.Persistent, ZnodeType.Persistent, ZnodeType.Container, ZnodeType.Ephemeral, ZnodeType.TimeToLive],
-                export.Znodes.Select(znode => znode.Type));
-            using var report = JsonDocument.Parse(output);
-            Assert.Equal(3, report.RootElement.GetProperty("counts").GetProperty("create").GetInt32());
-            Assert.Contains("may be handed out again", await File.ReadAllTextAsync($"{folder}/errors"));
-            Assert.Null(await Client.ExistsAsync(_root));
-            await (await SubtreeImport.PlanAsync(Client, export)).ApplyAsync();
-            using var imported = await SubtreeExport.ReadAsync(Client, _root);
-            Assert.Equal(
-                [(ZnodeType.Persistent, 0L), (ZnodeType.Container, 0L), (ZnodeType.TimeToLive, 5_000_000L)],
-                imported.Znodes.Select(znode => (znode.Type, znode.TimeToLiveMs)));
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        await using var file = File.OpenRead($"{folder}/all.json");
+        using var export = await SubtreeExport.LoadAsync(file);
+        Assert.Equal(
+            [
+                ZnodeType.Persistent, ZnodeType.Persistent, ZnodeType.Container, ZnodeType.Ephemeral,
+                ZnodeType.TimeToLive,
+            ],
+            export.Znodes.Select(znode => znode.Type));
+        using var report = JsonDocument.Parse(output);
+        Assert.Equal(3, report.RootElement.GetProperty("counts").GetProperty("create").GetInt32());
+        Assert.Contains("may be handed out again", await File.ReadAllTextAsync($"{folder}/errors"));
+        Assert.Null(await Client.ExistsAsync(_root));
+        await (await SubtreeImport.PlanAsync(Client, export)).ApplyAsync();
+        using var imported = await SubtreeExport.ReadAsync(Client, _root);
+        Assert.Equal(
+            [(ZnodeType.Persistent, 0L), (ZnodeType.Container, 0L), (ZnodeType.TimeToLive, 5_000_000L)],
+            imported.Znodes.Select(znode => (znode.Type, znode.TimeToLiveMs)));
     }
 
     [Fact]

@@ -11,7 +11,8 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
 
     /// <summary>Ignores SIGTERM, as do its child and an orphan in another session. Prints the pids: parent, itself, those two.</summary>
     const string Stubborn =
-        "trap '' TERM; orphan=$(setsid sleep 120 >/dev/null 2>&1 & echo $!); sleep 120 & echo pids $PPID $$ $! $orphan; wait";
+        "trap '' TERM; orphan=$(setsid sleep 600 >/dev/null 2>&1 & echo $!); "
+        + "sleep 600 & echo pids $PPID $$ $! $orphan; wait";
 
     readonly string _path = $"/{Guid.NewGuid():N}";
 
@@ -48,7 +49,9 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
     [ToolFact(Linux)]
     public async Task A_background_process_keeps_the_lock_after_the_program_has_ended()
     {
-        await using var zab = Lock("parent=$PPID; (while kill -0 $$; do sleep 0.05; done 2>&-; exec setsid sh -c \"echo pids $parent \\$\\$; exec sleep 120\") & exit 3");
+        await using var zab = Lock(
+            "parent=$PPID; (while kill -0 $$; do sleep 0.05; done 2>&-; "
+            + "exec setsid sh -c \"echo pids $parent \\$\\$; exec sleep 600\") & exit 3");
         var pids = await PidsAsync(zab);
         await zab.LineAsync($"waiting for the processes that it left running, such as {pids[1]}.");
         Assert.Null(await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.Zero));
@@ -145,7 +148,7 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
     [ToolFact(Linux, "/usr/bin/script")]
     public async Task Ctrl_C_stops_a_script_if_it_has_ended_the_program()
     {
-        Assert.DoesNotContain("went on", await InterruptAsync("echo ready; exec sleep 120"));
+        Assert.DoesNotContain("went on", await InterruptAsync("echo ready; exec sleep 600"));
         Assert.NotNull(await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.Zero));
     }
 
@@ -235,7 +238,7 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
     /// <summary>Takes the lock next, and checks that none of the pids but the first, the supervisor's, exists by then.</summary>
     async Task AssertGoneAtReleaseAsync(int[] pids)
     {
-        await using var hold = await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.FromSeconds(60));
+        await using var hold = await new ZabMutex(server.Client, _path).TryAcquireAsync(Hang.Limit);
         Assert.NotNull(hold);
         Assert.DoesNotContain(pids[1..], pid => Directory.Exists($"/proc/{pid}"));
     }
@@ -247,5 +250,5 @@ public sealed class LockCommandTests(ScriptServer server) : IClassFixture<Script
     }
 
     Task SomeoneWaitsAsync() => Poll.UntilAsync(
-        async () => (await server.Client.GetChildrenAsync(_path)).Names.Count >= 2, TimeSpan.FromSeconds(60));
+        async () => (await server.Client.GetChildrenAsync(_path)).Names.Count >= 2, Hang.Limit);
 }

@@ -10,7 +10,9 @@ public class ScriptServer : IAsyncLifetime
 
     public string Address => _server.Clients;
 
-    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly TestFolder _folder = new();
+
+    public string Folder => _folder;
 
     public ZabClient Client { get; private set; } = null!;
 
@@ -28,7 +30,7 @@ public class ScriptServer : IAsyncLifetime
     {
         await Client.DisposeAsync();
         await _server.DisposeAsync();
-        Directory.Delete(Folder, recursive: true);
+        _folder.Dispose();
     }
 
     /// <summary>Runs a bash script, in which <c>$ZAB</c> is the program, and returns what it prints.</summary>

@@ -60,7 +60,8 @@ public sealed class ZnodeCommandTests(ServerProcesses shared) : IClassFixture<Se
     public async Task A_program_runs_while_it_holds_a_lock()
     {
         await using var first = ZabProcess.Start(
-            "lock", "/deploy", "--servers", _ensemble.Hosts, "--", "/bin/sh", "-c", "echo token $ZAB_FENCING_TOKEN; exec sleep 60");
+            "lock", "/deploy", "--servers", _ensemble.Hosts, "--",
+            "/bin/sh", "-c", "echo token $ZAB_FENCING_TOKEN; exec sleep 600");
         Assert.Matches("token [0-9]+", await first.LineAsync("token"));
         Assert.Contains("is held by another client", await ZabAsync(1, "lock", "/deploy", "--wait", "0", "--", "/bin/true"));
 

@@ -7,8 +7,6 @@ namespace Akka.Zab.Testing;
 /// <summary>The <c>zab</c> program, as a process whose output is read line by line.</summary>
 public sealed class ZabProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     private readonly Process _process;
     private readonly Channel<string> _lines = Channel.CreateUnbounded<string>();
     private readonly StringBuilder _output = new();
@@ -106,7 +104,7 @@ public sealed class ZabProcess : IAsyncDisposable
     /// <summary>Waits for the next line that contains <paramref name="text"/>.</summary>
     public async Task<string> LineAsync(string text)
     {
-        using var timeout = new CancellationTokenSource(Timeout);
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         try
         {
             while (true)
@@ -124,7 +122,7 @@ public sealed class ZabProcess : IAsyncDisposable
     /// <summary>Waits for the process to exit and returns its exit code.</summary>
     public async Task<int> ExitAsync()
     {
-        using var timeout = new CancellationTokenSource(Timeout);
+        using var timeout = new CancellationTokenSource(Hang.Limit);
         await _process.WaitForExitAsync(timeout.Token);
         return _process.ExitCode;
     }

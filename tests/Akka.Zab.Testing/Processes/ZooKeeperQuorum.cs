@@ -60,7 +60,7 @@ public sealed class ZooKeeperQuorum : IDisposable
     /// <summary>Waits until all running servers serve and one of them leads, and returns its id.</summary>
     public Task<int> LeaderAsync()
     {
-        return Poll.ForAsync(FindAsync, static id => id != 0, TimeSpan.FromSeconds(90), intervalMs: 100);
+        return Poll.ForAsync(FindAsync, static id => id != 0, Hang.Limit, intervalMs: 100);
 
         async Task<int> FindAsync()
         {

@@ -52,7 +52,7 @@ public static class FourLetterClient
         var status = await Poll.ForAsync(
             () => failure?.Invoke() is { } why ? throw new InvalidOperationException(why) : TryAskAsync(port, "srvr"),
             static answer => answer?.Contains("\nMode:", StringComparison.Ordinal) == true,
-            TimeSpan.FromSeconds(90),
+            Hang.Limit,
             intervalMs: 100);
         return status!.Split(' ', ',', '-', '\n')[2];
     }

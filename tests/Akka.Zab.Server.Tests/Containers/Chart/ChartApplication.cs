@@ -80,7 +80,7 @@ internal sealed class ChartApplication(Process process) : IAsyncDisposable
     {
         var before = await AskAsync();
         return await Poll.ForAsync(
-            AskAsync, now => now.Writes > before.Writes && now.Members == servers + 1, TimeSpan.FromMinutes(3), 500);
+            AskAsync, now => now.Writes > before.Writes && now.Members == servers + 1, Hang.Limit, 500);
     }
 
     public async ValueTask DisposeAsync()

@@ -44,7 +44,7 @@ public sealed class ReplaceDataTests : IDisposable
 
         first.StandardInput.Close();
         await Poll.ForAsync(
-            () => Script("--prepare", "second").RunAsync(), static run => run.ExitCode == 0, TimeSpan.FromMinutes(1));
+            () => Script("--prepare", "second").RunAsync(), static run => run.ExitCode == 0, Hang.Limit);
         Assert.Equal("old", Journal);
         await Script("--finish").OutputAsync();
         Assert.Equal("second", Journal);
