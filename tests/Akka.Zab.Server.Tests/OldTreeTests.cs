@@ -5,6 +5,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Server.Tests.Admin;
 using Akka.Zab.Server.Tests.Port;
+using Akka.Zab.Tree;
 using Akka.Zab.ZooKeeper;
 using Microsoft.Playwright;
 
@@ -53,6 +54,25 @@ public sealed class OldTreeTests
 
         await AssertCollectedAsync();
         GC.KeepAlive(terminated);
+    }
+
+    [Fact]
+    public async Task A_stopped_replica_does_not_keep_the_tree_of_its_last_reply()
+    {
+        using var system = ActorSystem.Create("replica", "akka.stdout-loglevel = OFF");
+        var replica = system.ActorOf(ReplicaActor.Props());
+        await Task.Run(async () =>
+        {
+            var tree = ZnodeTree.Empty.Edit();
+            tree.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(1, 1), 0, 7, 0), new CreateTxn("/a", [], Acl.Open, 0, 1)));
+            replica.Tell(new ResetReplica(tree.Commit()));
+            _trees.Add(("of the last reply", new WeakReference(await TreeRequest.SendAsync(replica, Hang.Limit))));
+        });
+
+        await system.Terminate();
+
+        await AssertCollectedAsync();
+        GC.KeepAlive(replica);
     }
 
     [ToolFact]
@@ -135,7 +155,7 @@ public sealed class OldTreeTests
         await Poll.UntilAsync(
             async () =>
             {
-                var tree = (await replica.Ask<TreeSnapshot>(new GetTree(), Hang.Limit)).Tree;
+                var tree = await TreeRequest.SendAsync(replica, Hang.Limit);
                 if (tree.LastZxid > 0) _trees.Add((when, new WeakReference(tree)));
                 return tree.LastZxid > 0;
             },

@@ -54,7 +54,7 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         // The entry comes first, because an interrupted download has disclosed data too.
         log.Action(CallerIdentity.Of(http.User), "snapshot", succeeded: null);
         var actors = await member.Actors.ConfigureAwait(false);
-        var tree = (await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout, http.RequestAborted).ConfigureAwait(false)).Tree;
+        var tree = await TreeRequest.SendAsync(actors.Replica, _timeout, http.RequestAborted).ConfigureAwait(false);
         var length = SnapshotFile.LengthOf(tree);
         http.Response.Headers["last_zxid"] = $"0x{tree.LastZxid:x}";
         http.Response.Headers["snapshot_size"] = length.ToString(CultureInfo.InvariantCulture);

@@ -15,8 +15,8 @@ internal static class NamespaceMetrics
         try
         {
             var actors = await member.Actors.ConfigureAwait(false);
-            var now = await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout).ConfigureAwait(false);
-            return caller.AsViewer(member.Settings).Has(Permissions.Read, now.Tree.State.Root.Acl);
+            var now = await TreeRequest.SendAsync(actors.Replica, _timeout).ConfigureAwait(false);
+            return caller.AsViewer(member.Settings).Has(Permissions.Read, now.State.Root.Acl);
         }
         catch (AskTimeoutException)
         {

@@ -45,7 +45,7 @@ internal sealed class HistoryQueries(HistoryArchive? archive, IActorRef replica,
             if (archive is null)
                 throw new HistoryUnavailableException(
                     HistoryUnavailableReason.Disabled, "History is switched off on the server: akka.zab.history.retention or max-size is 0.");
-            var now = (await replica.Ask<TreeSnapshot>(new GetTree(), QueueTimeout, cancellationToken).ConfigureAwait(false)).Tree;
+            var now = await TreeRequest.SendAsync(replica, QueueTimeout, cancellationToken).ConfigureAwait(false);
             // An archive that cannot be written still has the past, and PointResolver refuses what it lacks.
             await archive.FlushAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _lane.PaceAsync(Start, LongestTurn).ConfigureAwait(false);

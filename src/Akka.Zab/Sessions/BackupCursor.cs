@@ -53,7 +53,7 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
             if (request.Piece == 0)
             {
                 _stream?.End();
-                var tree = (await neighbours.Replica.Ask<TreeSnapshot>(new GetTree(), ReplicaTimeout).ConfigureAwait(false)).Tree;
+                var tree = await TreeRequest.SendAsync(neighbours.Replica, ReplicaTimeout).ConfigureAwait(false);
                 if (Start(tree, who) is { } refusal) return new ErrorReply(refusal);
                 _expected = request;
             }
