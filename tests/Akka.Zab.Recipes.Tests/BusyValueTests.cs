@@ -113,6 +113,50 @@ public sealed class BusyValueTests(Ensembles ensembles) : TestsOfEnsembles(ensem
     }
 
     [Fact]
+    public async Task An_update_that_keeps_conflicting_loses_its_turn_after_a_second()
+    {
+        var other = await Client(Via.Wire);
+        await using var zab = await ConnectAsync(new FixedRandom(0));
+        var (attempts, next) = (0, Task.CompletedTask);
+        var queued = new TaskCompletionSource();
+
+        var starved = new ZabValue(zab, Path).UpdateAsync(Conflict, Patient);
+        next = new ZabValue(zab, Path).UpdateAsync(static _ => [1], Patient);
+        queued.SetResult();
+
+        await starved;
+        await next;
+
+        byte[] Conflict(byte[]? _)
+        {
+            queued.Task.Wait(Patient);
+            if (++attempts == 4) next.Wait(Patient);
+            if (attempts >= 4) return [];
+            // No single call of the callback takes a second.
+            _clock.Advance(TimeSpan.FromMilliseconds(400));
+            other.SetDataAsync(Path, []).Wait(Patient);
+            return [];
+        }
+    }
+
+    [Fact]
+    public async Task A_callback_that_updates_its_own_path_does_not_wait_for_itself()
+    {
+        await using var zab = await ConnectAsync();
+        var value = new ZabValue(zab, Path);
+
+        var updated = await value.UpdateAsync(Nest, Patient);
+
+        Assert.Equal([1, 2], updated.Data);
+
+        byte[] Nest(byte[]? data)
+        {
+            if (data is not [1]) Task.Run(() => value.UpdateAsync(static _ => [1], Patient)).Wait(Patient);
+            return [.. data ?? [], 2];
+        }
+    }
+
+    [Fact]
     public async Task An_update_pauses_from_its_second_conflict_on()
     {
         var (other, attempts) = (await Client(Via.Wire), 0);

@@ -100,6 +100,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// </param>
     /// <param name="cancellation">Cancels the wait; the change may still be applied.</param>
     /// <returns>The settings that were written. <see cref="Current"/> is updated asynchronously.</returns>
+    /// <remarks>One session's updates take turns, as in <see cref="ZabValue.UpdateAsync"/>.</remarks>
     /// <exception cref="JsonException">The stored document is invalid.</exception>
     /// <exception cref="ConnectionLossException">
     /// The connection was lost and others have since changed the settings, so the outcome is unknown. Read them to
