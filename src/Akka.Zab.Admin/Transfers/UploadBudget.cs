@@ -7,14 +7,17 @@ namespace Akka.Zab.Admin.Transfers;
 /// Bounds the bytes of large request bodies in memory. The newest request gets room first, and a client that stalls
 /// while others wait is dropped. So a crowd of paused uploads delays a prompt one by about a second.
 /// </summary>
-/// <param name="limit">The limit in bytes. The last body may exceed it, so a body of any size can be read.</param>
+/// <param name="limit">
+/// The limit in bytes. The last body may exceed it, so a body of any size can be read. Bodies of up to 128 KiB may
+/// exceed it by half, so they do not wait for large ones that arrive slowly.
+/// </param>
 /// <param name="time">The clock.</param>
 internal sealed class UploadBudget(long limit, TimeProvider time)
 {
     /// <summary>The start of a body is read without room, so small bodies never wait, even chunked ones.</summary>
     public const int FreeBytes = 16 << 10;
 
-    private const int ReadBytes = 4 << 10, MaxStepBytes = 64 << 10;
+    private const int ReadBytes = 4 << 10, MaxStepBytes = 64 << 10, SmallBytes = 128 << 10;
 
     private static readonly TimeSpan _maxStall = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan _checkInterval = TimeSpan.FromMilliseconds(100);
@@ -87,15 +90,8 @@ internal sealed class UploadBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            while (_waiting.Count > 0 && (_used < limit || TryDropStalled()))
-            {
-                if (_used >= limit) continue;
-                var room = _waiting[^1];
-                _waiting.RemoveAt(_waiting.Count - 1);
-                _granted.Add(room);
-                _used += room.Bytes;
-                room.Granted.SetResult();
-            }
+            while (_waiting.Count > 0)
+                if (!TryGrant() && !TryDropStalled()) break;
             if (_waiting.Count > 0)
             {
                 _checks ??= time.CreateTimer(_ => Update(), null, _checkInterval, _checkInterval);
@@ -104,6 +100,18 @@ internal sealed class UploadBudget(long limit, TimeProvider time)
             _checks?.Dispose();
             _checks = null;
         }
+    }
+
+    private bool TryGrant()
+    {
+        var index = _waiting.FindLastIndex(room => _used < (room.Bytes <= SmallBytes ? limit + (limit / 2) : limit));
+        if (index < 0) return false;
+        var newest = _waiting[index];
+        _waiting.RemoveAt(index);
+        _granted.Add(newest);
+        _used += newest.Bytes;
+        newest.Granted.SetResult();
+        return true;
     }
 
     private bool TryDropStalled()

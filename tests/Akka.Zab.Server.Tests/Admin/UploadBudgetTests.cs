@@ -68,6 +68,22 @@ public sealed class UploadBudgetTests
         Assert.Equal(Size, await paused.FinishAsync());
     }
 
+    [Fact]
+    public async Task Small_uploads_have_limited_room_of_their_own_beside_large_ones()
+    {
+        const int Small = Size / 4;
+        _ = new Upload(_budget, Size, Start);
+
+        var small = Enumerable.Range(0, 3).Select(_ => new Upload(_budget, Small, Small)).ToList();
+        _ = new Upload(_budget, Size, Size);
+
+        foreach (var upload in small[..2]) Assert.Equal(Small, await upload.FinishAsync());
+        var third = small[2].FinishAsync();
+        Assert.False(third.IsCompleted);
+        await small[0].Request.EndAsync();
+        Assert.Equal(Small, await third);
+    }
+
     private sealed class Upload
     {
         private readonly Pipe _link = new(new PipeOptions(
