@@ -28,8 +28,10 @@ internal sealed class SettingsReader(Config config, string section)
         : system.GetValue(path).IsObject() ? system.GetConfig(path)
         : throw new ConfigurationException($"{path} is a section and cannot be set to a value.");
 
+    /// <summary>A text. Any text may be a secret, so an error does not show a list or section in its place.</summary>
     public string Text(string key) =>
-        Read(key, "a string", value => value.GetString()) is { } text ? text : throw Wrong(key, "a string");
+        Read(key, "a string", value => value.GetString()) is { } text ? text
+        : throw (config.GetValue(key).IsString() ? Wrong(key, "a string") : WrongSecret(section, key, "a string"));
 
     public int Int(string key, int min, int max)
     {
@@ -109,12 +111,13 @@ internal sealed class SettingsReader(Config config, string section)
     {
         const string expected = "a list of strings such as [one, two], or [] for none";
         var value = Read(key, expected, value => value);
+        // The elements may be secrets, so no error shows them.
         if (!value.IsString())
         {
             return !value.IsObject() && value.GetStringList() is var texts && !texts.Contains(null!)
-                ? texts : throw Wrong(key, expected);
+                ? texts : throw WrongSecret(section, key, expected);
         }
-        // Several in one text would be none of them. It may be a secret, so it is not shown.
+        // Several in one text would be none of them.
         return value.GetString() is { Length: > 0 } only && only.AsSpan().IndexOfAny(", ;") < 0
             ? [only] : throw WrongSecret(section, key, expected);
     }

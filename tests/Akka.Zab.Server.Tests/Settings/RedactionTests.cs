@@ -54,4 +54,19 @@ public class RedactionTests
         Assert.Contains("line 2", output + errors);
         Assert.DoesNotContain("geheim", output + errors);
     }
+
+    [Theory]
+    [InlineData("akka.zab.secret=[geheim]", "akka.zab.secret must be a string")]
+    [InlineData("akka.zab.acl.super-digest=[{ super = geheim }]", "super-digest must be a string")]
+    [InlineData("akka.zab.admin.users=[{ bob = geheim }]", "users must be a list of strings")]
+    [InlineData("akka.zab.secret geheim", "--set needs path=value")]
+    public async Task A_secret_in_the_wrong_form_is_not_quoted(string set, string error)
+    {
+        using var files = new FolderOfFiles();
+
+        var (_, output, errors) = await InProcessCommand.RunAsync("check", files.Write("zab.conf", ""), "--set", set);
+
+        Assert.Contains(error, errors);
+        Assert.DoesNotContain("geheim", output + errors);
+    }
 }
