@@ -219,6 +219,11 @@ public sealed class SettingsMistakesTests : IDisposable
     }
 
     [Fact]
+    public void A_setting_that_the_member_refuses_is_refused_before_the_start() => Assert.Contains(
+        "cannot run with akka.actor.serialize-messages",
+        FolderOfFiles.Refusal(_files.Write("zab.conf", "akka { zab.server-id = 1, actor.serialize-messages = on }")));
+
+    [Fact]
     public void A_trailing_line_break_is_removed_from_a_variable()
     {
         using var variable = new EnvironmentVariable("ZAB_TEST_SECRET", "super:hash\r\n");
