@@ -1,6 +1,6 @@
 namespace Akka.Zab.Testing;
 
-/// <summary>What ends a test that waits in vain.</summary>
+/// <summary>The timeout that ends a test which hangs.</summary>
 public static class Hang
 {
     /// <summary>
