@@ -66,7 +66,7 @@ public class ManifestTests
     [Theory]
     [InlineData("kubernetes-manifest", @"--can-stop 3 &&\s+kubectl rollout restart")]
     [InlineData("upgrades", @"--can-stop 3 &&\s+kubectl set image")]
-    [InlineData("upgrades", @"Ready pod/zab-0 pod/zab-1 pod/zab-2 \|\| break\s+kubectl delete pod")]
+    [InlineData("earlier-releases", @"Ready pod/zab-0 pod/zab-1 pod/zab-2 \|\| break\s+kubectl delete pod")]
     [InlineData("kubernetes", @"delete pvc data-zab-1 --wait=false &&\s+kubectl delete pod zab-1")]
     [InlineData("kubernetes-manifest", @"dnsConfig:\s+searches: \[default\.svc\.cluster\.local\]")]
     [InlineData("security", "folder with `tls.crt` and `tls.key`")]
