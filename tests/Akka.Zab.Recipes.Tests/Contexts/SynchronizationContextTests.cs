@@ -60,6 +60,7 @@ public sealed class SynchronizationContextTests(Ensembles ensembles) : TestsOfEn
         await _calls.Start(() => sessions.GetAsync(Patient));
 
         await UseZnodesAsync(zab);
+        await UseBackupAsync();
         await UseWatchesAsync(zab, sessions);
         await UseHistoryAsync(zab);
         await UseLocksAsync(zab);
@@ -131,10 +132,17 @@ public sealed class SynchronizationContextTests(Ensembles ensembles) : TestsOfEn
         var password = "alice:secret"u8.ToArray();
         await _calls.Start(() => zab.AddAuthAsync("digest", password, Patient));
         await _calls.Start(() => zab.WhoAmIAsync(Patient));
-        await _calls.Start(() => zab.BackupAsync(Stream.Null, null, Patient));
         // The server refuses these, after a round trip.
         await Assert.ThrowsAnyAsync<ZabException>(() => _calls.Start(() => zab.TransferLeadershipAsync(9, Patient)));
         await Assert.ThrowsAnyAsync<ZabException>(() => _calls.Start(() => zab.ReconfigureAsync("x", -1, Patient)));
+    }
+
+    /// <summary>A backup needs its own server, because other tests hide znodes on the shared one.</summary>
+    private async Task UseBackupAsync()
+    {
+        await using var server = await OneServer.StartAsync();
+        await using var zab = await ZabClient.ConnectAsync(server.Address, null, Patient);
+        await _calls.Start(() => zab.BackupAsync(Stream.Null, null, Patient));
     }
 
     private async Task UseWatchesAsync(ZabClient zab, ZabSessions sessions)
