@@ -1,7 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using Akka.Configuration;
 using Akka.Zab.Client.Remoting;
-using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
@@ -13,39 +11,22 @@ internal static class RevocationWarnings
 {
     public static IEnumerable<string> Find(GivenSettings given)
     {
+        var stores = new TlsStores(given.Settings);
         var known = new Lazy<CertificateIssuer[]>(
-            () => [.. TlsStores.Sections.SelectMany(section => AuthoritiesOf(given.Settings, section))]);
+            () => [.. TlsStores.Sections.SelectMany(section => AuthoritiesOf(stores, section))]);
         return
             from section in TlsStores.Sections
-            let lists = Read(given.Settings, $"{section}.revoked", RevokedCertificates.Parse)
-            from issuer in lists?.Issuers ?? []
+            from issuer in stores.OpenRevoked(section)?.Issuers ?? []
             where !known.Value.Any(issuer.IsSameAs)
             select given.WithLocation(
                 $"{section}.revoked: a list is from \"{issuer.Name.Name}\", which is none of the configured CAs. "
                 + "That is fine for an intermediate CA. Otherwise the list revokes nothing.");
     }
 
-    private static IEnumerable<CertificateIssuer> AuthoritiesOf(SectionSetting settings, string section)
+    private static IEnumerable<CertificateIssuer> AuthoritiesOf(TlsStores stores, string section)
     {
-        var trusted = Read(settings, $"{section}.authorities", content =>
-            CertificateFiles.Authorities(content, GivenFiles.Text(settings, $"{section}.authorities-password")));
-        var own = Read(settings, $"{section}.certificate.path", content =>
-            CertificateFiles.Own(content, GivenFiles.Text(settings, $"{section}.certificate.password"), default));
-        X509Certificate2[] chain = own is null ? [] : [own.Certificate, .. own.Others];
-        return (trusted ?? []).Select(CertificateIssuer.Self).Concat(chain.Select(CertificateIssuer.Of));
-    }
-
-    /// <summary>Returns null for a missing or unreadable file, which is reported elsewhere.</summary>
-    private static T? Read<T>(SectionSetting settings, string key, Func<byte[], T> parse) where T : class
-    {
-        try
-        {
-            var path = GivenFiles.Text(settings, key);
-            return File.Exists(path) ? CertificateFiles.Read(key, path, parse)() : null;
-        }
-        catch (ConfigurationException)
-        {
-            return null;
-        }
+        var trusted = stores.OpenAuthorities(section) ?? [];
+        X509Certificate2[] chain = stores.OpenOwn(section) is { } own ? [own.Certificate, .. own.Others] : [];
+        return trusted.Select(CertificateIssuer.Self).Concat(chain.Select(CertificateIssuer.Of));
     }
 }

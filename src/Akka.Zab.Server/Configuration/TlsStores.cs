@@ -1,37 +1,51 @@
+using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>Opens a server's key stores and trust stores before it starts.</summary>
-internal static class TlsStores
+/// <summary>
+/// Opens a server's key stores and trust stores before it starts. One that is missing or unreadable is null.
+/// </summary>
+internal sealed class TlsStores(SectionSetting settings)
 {
     public static readonly string[] Sections = [TlsSettings.Path, "akka.zab.client-port.tls"];
+
+    readonly List<string> _faults = [];
 
     /// <summary>Explains each store that exists but cannot be read, for example because its password is wrong.</summary>
     public static List<string> Faults(SectionSetting settings)
     {
-        var faults = new List<string>();
+        var stores = new TlsStores(settings);
         foreach (var section in Sections)
         {
-            Open($"{section}.certificate.path", $"{section}.certificate.password", (content, password) => CertificateFiles.Own(content, password, default));
-            Open($"{section}.authorities", $"{section}.authorities-password", CertificateFiles.Authorities);
-            Open($"{section}.revoked", "", static (content, _) => RevokedCertificates.Parse(content));
+            stores.OpenOwn(section);
+            stores.OpenAuthorities(section);
+            stores.OpenRevoked(section);
         }
-        return faults;
+        return stores._faults;
+    }
 
-        void Open(string key, string passwordKey, Func<byte[], string?, object> parse)
+    public OwnCertificate? OpenOwn(string section) => Open($"{section}.certificate.path", content =>
+        CertificateFiles.Own(content, GivenFiles.Text(settings, $"{section}.certificate.password"), default));
+
+    public X509Certificate2Collection? OpenAuthorities(string section) => Open($"{section}.authorities", content =>
+        CertificateFiles.Authorities(content, GivenFiles.Text(settings, $"{section}.authorities-password")));
+
+    public RevokedCertificates? OpenRevoked(string section) => Open($"{section}.revoked", RevokedCertificates.Parse);
+
+    T? Open<T>(string key, Func<byte[], T> parse) where T : class
+    {
+        var path = GivenFiles.Text(settings, key);
+        try
         {
-            var path = GivenFiles.Text(settings, key);
-            try
-            {
-                if (File.Exists(path)) CertificateFiles.Read(key, path, content => parse(content, GivenFiles.Text(settings, passwordKey)))();
-            }
-            catch (ConfigurationException e)
-            {
-                faults.Add(Refusals.Sentence(e));
-            }
+            return File.Exists(path) ? CertificateFiles.Read(key, path, parse)() : null;
+        }
+        catch (ConfigurationException e)
+        {
+            _faults.Add(Refusals.Sentence(e));
+            return null;
         }
     }
 }
