@@ -17,7 +17,7 @@ namespace Akka.Zab.Extensions.Tests;
 [Trait("Tier", "System")]
 public sealed class QuarantineTests : IAsyncLifetime
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
+    private readonly TestFolder _folder = new();
     private readonly int[] _ports = FreePorts.Of(2);
     private readonly List<IHost> _hosts = [];
     private readonly LogOfAll _log = new();
@@ -28,7 +28,7 @@ public sealed class QuarantineTests : IAsyncLifetime
     {
         await Task.WhenAll(_hosts.Select(static host => host.StopAsync()));
         _hosts.ForEach(static host => host.Dispose());
-        Directory.Delete(_folder, recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
