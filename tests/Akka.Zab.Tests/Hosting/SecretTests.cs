@@ -10,7 +10,7 @@ public sealed class SecretTests : IDisposable
 {
     private const string Secret = "secret = \"a secret of the ensemble\"";
 
-    /// <summary>The sync limit is as long as the tests' timeout, so that a pause of this process cannot cause an election.</summary>
+    /// <summary>The sync limit is long, so that a pause of this process cannot cause an election.</summary>
     private readonly LocalEnsemble _ensemble = new($"{Secret}, sync-limit = 150");
 
     public void Dispose() => _ensemble.Dispose();
