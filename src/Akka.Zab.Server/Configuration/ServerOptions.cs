@@ -7,4 +7,8 @@ namespace Akka.Zab.Server.Configuration;
 /// <param name="Log">Where the log goes, or null for standard output.</param>
 /// <param name="UntilInputEnds">Stop when standard input ends.</param>
 internal sealed record ServerOptions(
-    string ConfigFile, string? Data, IReadOnlyList<string> Sets, string? Log, bool UntilInputEnds);
+    string ConfigFile, string? Data, IReadOnlyList<string> Sets, string? Log, bool UntilInputEnds)
+{
+    /// <summary>Tell the parent process on standard output when the start is complete.</summary>
+    public bool ReportsStart { get; init; }
+}

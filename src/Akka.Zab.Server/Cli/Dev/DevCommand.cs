@@ -6,8 +6,8 @@ namespace Akka.Zab.Server.Cli.Dev;
 internal static class DevCommand
 {
     private const string Details = """
-        It prints "ready:" and the client addresses once every server serves. A server whose HTTP port is in use
-        runs without it. While a server of an earlier ensemble runs, --fresh deletes nothing.
+        It prints "ready:" and the client addresses once every server serves on all its ports. A server whose HTTP
+        port is in use runs without it. While a server of an earlier ensemble runs, --fresh deletes nothing.
         """;
 
     public static Command Create()

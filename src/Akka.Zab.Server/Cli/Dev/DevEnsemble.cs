@@ -187,6 +187,7 @@ internal sealed class DevEnsemble(DevOptions options)
         while (true)
         {
             var starts = _servers.Select(server => server.Starts).ToArray();
+            var started = _servers.Select(server => server.HasStarted).ToArray();
             var reports = await Task.WhenAll(_servers.Select(server =>
                 ServerReport.AskAsync(options.ClientAddress(server.Id), _statusTimeout, stop)));
 
@@ -196,19 +197,20 @@ internal sealed class DevEnsemble(DevOptions options)
                 var now = $"server {leading + 1} leads, epoch {reports[leading].Epoch}";
                 if (now != leader) Say(leader = now);
             }
+            var serves = reports.Select((report, i) => report.Serves && started[i]).ToArray();
             for (var i = 0; i < reports.Length; i++)
             {
                 // A report may come from a process that has exited since.
-                if (!reports[i].Serves || serving[i] == starts[i] || starts[i] != _servers[i].Starts) continue;
+                if (!serves[i] || serving[i] == starts[i] || starts[i] != _servers[i].Starts) continue;
                 serving[i] = starts[i];
                 if (_ready) Say($"server {i + 1} serves again");
             }
-            if (!_ready && leading >= 0 && reports.All(report => report.Serves))
+            var settled = leading >= 0 && !serves.Contains(false);
+            if (!_ready && settled)
             {
                 _ready = true;
                 Console.WriteLine($"ready: {string.Join(',', options.Ids.Select(options.ClientAddress))}");
             }
-            var settled = _ready && leading >= 0 && reports.All(report => report.Serves);
             await Task.Delay(settled ? _steadyInterval : _shortInterval, stop);
         }
     }
