@@ -19,6 +19,12 @@ internal sealed class PortCapacity(int maxRequests = 1000, int maxConnections = 
     private readonly Lock _lock = new();
     private readonly LinkedList<ConnectionContext> _idle = [], _busy = [];
 
+    /// <summary>The requests in flight. Each counts until its handler returns, after the response.</summary>
+    public int Requests
+    {
+        get { lock (_lock) return _busy.Count; }
+    }
+
     /// <summary>The connection middleware. It runs before TLS, so that unfinished handshakes count as idle.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {

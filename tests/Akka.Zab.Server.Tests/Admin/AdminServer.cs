@@ -39,6 +39,9 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <summary>The context for console classes.</summary>
     public PortContext Pages => _port.Context;
 
+    /// <summary>The requests that count against the HTTP port's limit.</summary>
+    public int RequestsInFlight => _port.Capacity.Requests;
+
     /// <summary>The loopback address of the HTTP port.</summary>
     public Uri Address => new($"{new Uri(_port.Address).Scheme}://127.0.0.1:{new Uri(_port.Address).Port}");
 

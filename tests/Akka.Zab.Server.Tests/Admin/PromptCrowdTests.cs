@@ -83,10 +83,13 @@ public sealed class PromptCrowdTests : IAsyncLifetime
     public async Task As_many_requests_and_connections_as_the_port_allows_are_served()
     {
         var polls = Crowd(999, $"/znodes/a?since=0x{_zab.Hub.LastZxid:x}&wait=600");
-        await UntilWatchedAsync();
-        // With these, each of which stays open after its request, there are 1,249 connections.
-        var others = Enumerable.Range(0, 250).Select(number => Host(number % Hosts)).ToList();
-        foreach (var other in others) await AllSucceedAsync([GetAsync(other, "/znodes/a")]);
+        // With these, each of which stays open after its request, there are 1,250 connections.
+        foreach (var other in Enumerable.Range(0, 251).Select(number => Host(number % Hosts)))
+        {
+            // A client can have its response before the port has counted the request as ended.
+            await Poll.UntilAsync(() => _server.RequestsInFlight == polls.Count, Hang.Limit, intervalMs: 1);
+            await AllSucceedAsync([GetAsync(other, "/znodes/a")]);
+        }
 
         await _zab.SetDataAsync("/a", [1]);
 
