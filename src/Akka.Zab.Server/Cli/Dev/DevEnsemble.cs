@@ -12,19 +12,19 @@ namespace Akka.Zab.Server.Cli.Dev;
 internal sealed class DevEnsemble(DevOptions options)
 {
     // A server limits its own shutdown, so only a hung one is killed. This process must live long enough to do that.
-    static readonly TimeSpan _stopTimeout = StopSignal.ShutdownTimeout;
-    static readonly TimeSpan _exitTimeout = _stopTimeout + TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan _stopTimeout = StopSignal.ShutdownTimeout;
+    private static readonly TimeSpan _exitTimeout = _stopTimeout + TimeSpan.FromSeconds(3);
 
-    static readonly TimeSpan _statusTimeout = TimeSpan.FromMilliseconds(500);
-    static readonly TimeSpan _shortInterval = TimeSpan.FromMilliseconds(25);
-    static readonly TimeSpan _steadyInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _statusTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan _shortInterval = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan _steadyInterval = TimeSpan.FromSeconds(1);
 
     // A server that ran for this long is restarted at once; otherwise the restarts back off.
-    static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
-    static readonly TimeSpan _longestPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan _longestPause = TimeSpan.FromSeconds(10);
 
-    readonly ServerProcess[] _servers = [.. options.Ids.Select(id => new ServerProcess(options, id))];
-    bool _ready;
+    private readonly ServerProcess[] _servers = [.. options.Ids.Select(id => new ServerProcess(options, id))];
+    private bool _ready;
 
     public async Task<int> RunAsync()
     {
@@ -63,7 +63,7 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>Completes when one of the tasks fails, with its failure.</summary>
-    static async Task Failed(IReadOnlyList<Task> tasks)
+    private static async Task Failed(IReadOnlyList<Task> tasks)
     {
         var running = tasks.ToList();
         while (running.Count > 0)
@@ -75,7 +75,7 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>Prints the HTTP addresses. A server whose HTTP port is in use runs without it.</summary>
-    void SayHttp()
+    private void SayHttp()
     {
         var taken = options.Ids.Where(id => BindError(options.AdminPort + id - 1) is not null).ToArray();
         var open = options.Ids.Except(taken).Select(options.HttpAddress).ToArray();
@@ -90,7 +90,7 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>Fails early, so that a running ensemble is not mistaken for this one.</summary>
-    static void RefuseTakenPort(int port)
+    private static void RefuseTakenPort(int port)
     {
         if (BindError(port) is not { } e) return;
         throw new RefusedException(
@@ -100,7 +100,7 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>Returns the error from binding a port; null if it is free.</summary>
-    static SocketException? BindError(int port)
+    private static SocketException? BindError(int port)
     {
         try
         {
@@ -114,7 +114,7 @@ internal sealed class DevEnsemble(DevOptions options)
         }
     }
 
-    void Prepare()
+    private void Prepare()
     {
         try
         {
@@ -137,7 +137,7 @@ internal sealed class DevEnsemble(DevOptions options)
     /// Clears the servers' folders, or none of them if a server is still running. The lock files stay, so that no server can start
     /// meanwhile.
     /// </summary>
-    static void DeleteServers(string[] folders)
+    private static void DeleteServers(string[] folders)
     {
         var held = new List<DataFolder>();
         try
@@ -152,12 +152,12 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     // Only folders that this command created are deleted.
-    static bool IsServerFolder(string folder)
+    private static bool IsServerFolder(string folder)
         => int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out _)
             && File.Exists(Path.Combine(folder, ServerProcess.ConfigFile));
 
     /// <summary>Restarts a server whenever it exits, unless <c>--no-restart</c> is set.</summary>
-    async Task KeepAsync(ServerProcess server, CancellationToken stop)
+    private async Task KeepAsync(ServerProcess server, CancellationToken stop)
     {
         var pause = _shortInterval;
         while (true)
@@ -180,7 +180,7 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>Prints "ready" once every server serves, then each leader change and each restarted server that serves again.</summary>
-    async Task WatchAsync(CancellationToken stop)
+    private async Task WatchAsync(CancellationToken stop)
     {
         string? leader = null;
         var serving = new int[_servers.Length]; // which start of each server is known to serve
@@ -215,5 +215,5 @@ internal sealed class DevEnsemble(DevOptions options)
         }
     }
 
-    static void Say(string line) => AnsiConsole.MarkupLineInterpolated($"[grey]zab:[/] {line}");
+    private static void Say(string line) => AnsiConsole.MarkupLineInterpolated($"[grey]zab:[/] {line}");
 }
