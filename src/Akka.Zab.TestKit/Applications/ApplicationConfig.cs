@@ -1,8 +1,6 @@
 using System.Text.Json;
 using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
-using Akka.Zab.Journal;
 
 namespace Akka.Zab.TestKit;
 
@@ -20,20 +18,11 @@ internal static class ApplicationConfig
           reconfig = off
           data-dir = {{JsonSerializer.Serialize(folder)}}
           backup.folder = ""
-          {{Store(config, "journal", Path.Combine(folder, DataFolder.JournalName))}}
-          {{Store(config, "snapshots", Path.Combine(folder, DataFolder.SnapshotsName))}}
+          journal { provider-name = "SQLite.MS", connection-string = "" }
+          snapshots { provider-name = "SQLite.MS", connection-string = "" }
         }
         {{(JoinsServers(config) ? TestCluster(config) : "")}}
         """);
-
-    // An empty connection string would hide the one that the member adds as a fallback.
-    private static string Store(Config config, string store, string file) =>
-        config.HasPath($"akka.zab.{store}.connection-string")
-            ? $"""
-                {store}.provider-name = "SQLite.MS"
-                {store}.connection-string = {JsonSerializer.Serialize(SqliteFile.ConnectionString(file))}
-                """
-            : "";
 
     private static string TestCluster(Config config)
     {

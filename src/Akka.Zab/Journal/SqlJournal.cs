@@ -33,7 +33,7 @@ internal sealed class SqlJournal : SqlWriteJournal
     private readonly ConcurrentDictionary<string, long> written = new();
 
     public SqlJournal(Config config)
-        : base(ExistingTables.Apply(config))
+        : base(config)
     {
         var journal = new JournalConfig(config.WithFallback(SqlPersistence.DefaultJournalConfiguration));
         var options = ApplicationDataOptions.Find(Context.System, journal.PluginId);

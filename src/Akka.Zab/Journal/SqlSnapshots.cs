@@ -23,7 +23,7 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
     private string lastId = "";
 
     public SqlSnapshots(Config config)
-        : base(ExistingTables.Apply(config))
+        : base(config)
     {
         var store = new SnapshotConfig(config.WithFallback(SqlPersistence.DefaultSnapshotConfiguration));
         var options = ApplicationDataOptions.Find(Context.System, store.PluginId);

@@ -12,7 +12,7 @@ namespace Akka.Zab.Tests.Hosting;
 [Trait("Tier", "System")]
 public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IAsyncLifetime
 {
-    private const string Unmodified = """
+    internal const string Unmodified = """
         journal.class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
         snapshots.class = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql"
         """;
@@ -35,9 +35,10 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
     [PostgresFact]
     public async Task A_start_takes_no_lock_for_which_it_would_wait_behind_a_dump_or_a_writer()
     {
+        const string initialize = "journal.auto-initialize = true, snapshots.auto-initialize = true";
         string[] variants =
         [
-            "", Unmodified, "journal.auto-initialize = true, snapshots.auto-initialize = true",
+            "", Unmodified, initialize, $"{Unmodified}\n{initialize}",
             "journal.tag-write-mode = TagTable", "journal.default.journal.table-name = own_name",
         ];
         foreach (var variant in variants)

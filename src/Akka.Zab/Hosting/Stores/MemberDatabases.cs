@@ -9,7 +9,6 @@ internal sealed class MemberDatabases
 {
     private readonly ZabSettings settings;
     private readonly DataFolder folder;
-    private readonly Config given;
     private readonly bool isSqliteJournal;
 
     /// <summary>Derives the configuration, without I/O.</summary>
@@ -18,20 +17,25 @@ internal sealed class MemberDatabases
     /// <param name="folder">Its data folder.</param>
     public MemberDatabases(ZabSettings settings, Config config, DataFolder folder)
     {
-        (this.settings, this.folder, given) = (settings, folder, config);
+        (this.settings, this.folder) = (settings, folder);
         isSqliteJournal = config.GetString($"{settings.Journal.Key}.class", null) is { } plugIn
             ? plugIn.StartsWith(typeof(SqliteJournal).FullName!, StringComparison.Ordinal)
             : settings.Journal.HasOwnPlugIn;
-        Defaults = DefaultsOf(settings.Journal, typeof(SqliteJournal), folder.Journal, isSqliteJournal)
-            .WithFallback(DefaultsOf(settings.Snapshots, typeof(SqliteSnapshots), folder.Snapshots, isExclusive: false))
+        Defaults = DefaultsOf(settings.Journal, typeof(SqliteJournal), isSqliteJournal)
+            .WithFallback(DefaultsOf(settings.Snapshots, typeof(SqliteSnapshots), isExclusive: false))
             .WithFallback(ZabSettings.Reference);
         Config = config.WithFallback(Defaults);
+        UseFileIfUnnamed(settings.Journal, folder.Journal);
+        UseFileIfUnnamed(settings.Snapshots, folder.Snapshots);
     }
 
-    /// <summary>The defaults of <c>akka.zab</c>, with the folder's files for stores that name no database.</summary>
-    public Config Defaults { get; private set; }
+    /// <summary>The defaults of <c>akka.zab</c>, with the plug-ins that suit the databases.</summary>
+    public Config Defaults { get; }
 
-    /// <summary>The actor system's configuration with those defaults.</summary>
+    /// <summary>The plug-ins' settings that replace explicit values too. <see cref="Prepare"/> adds to them.</summary>
+    public Config Overrides { get; private set; } = Config.Empty;
+
+    /// <summary>The actor system's configuration with those defaults and overrides.</summary>
     public Config Config { get; private set; }
 
     /// <summary>The owner of snapshots in PostgreSQL, known after <see cref="Prepare"/>; else null.</summary>
@@ -52,12 +56,25 @@ internal sealed class MemberDatabases
         folder.JournalLock = JournalLock.Acquire(settings, Config);
         foreach (var store in stores)
         {
+            // Initialization would lock the tables for all servers, wait for every dump, and need their owner.
             if (PostgresDatabase.HasTables(store, isJournal: store == settings.Journal, Config))
-                Config = given.WithFallback(Defaults = ExistingTables.DefaultsOf(store.Key).WithFallback(Defaults));
+                Override(store, "auto-initialize = off");
         }
 
         if (settings.Snapshots.IsPostgres && DatabaseFiles.IsSql(settings.Snapshots, Config))
             Owner = new SnapshotOwner(settings.Name, IsNewFolder());
+    }
+
+    private void UseFileIfUnnamed(StoreSettings store, string file)
+    {
+        if (store.ConnectionString.Length == 0)
+            Override(store, $"connection-string = {Quoted(SqliteFile.ConnectionString(file))}");
+    }
+
+    private void Override(StoreSettings store, string setting)
+    {
+        var added = ConfigurationFactory.ParseString($"{store.Key}.{setting}");
+        (Overrides, Config) = (added.WithFallback(Overrides), added.WithFallback(Config));
     }
 
     /// <summary>True if the folder has acknowledged no row. Only journals of SQL have a mark that shows it.</summary>
@@ -85,15 +102,12 @@ internal sealed class MemberDatabases
             SqliteFile.ShareJournal(file, Config.GetConfig(journal.Key));
     }
 
-    private static Config DefaultsOf(StoreSettings store, Type plugIn, string file, bool isExclusive)
+    private static Config DefaultsOf(StoreSettings store, Type plugIn, bool isExclusive)
     {
         var set = store.HasOwnPlugIn
             ? $"{store.Key}.class = {Quoted($"{plugIn.FullName}, {plugIn.Assembly.GetName().Name}")}\n" : "";
-        if (store.ConnectionString.Length == 0)
-        {
-            set += $"{store.Key}.connection-string = {Quoted(SqliteFile.ConnectionString(file))}\n";
-            set += isExclusive ? $"{store.Key}.{JournalTable.ExclusiveKey} = on\n" : "";
-        }
+        if (isExclusive && store.ConnectionString.Length == 0)
+            set += $"{store.Key}.{JournalTable.ExclusiveKey} = on\n";
         return ConfigurationFactory.ParseString(set);
     }
 

@@ -18,6 +18,7 @@ internal sealed class MemberStores : Setup, IDisposable
     private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(10);
 
     private Config defaults = ZabSettings.Reference;
+    private Config overrides = Config.Empty;
     private string? damage;
     private string? risk;
     private string? sharing;
@@ -103,7 +104,7 @@ internal sealed class MemberStores : Setup, IDisposable
     /// <summary>Adds the stores to an actor system's configuration, and returns the history's settings.</summary>
     public HistorySettings Attach(ActorSystem system, ZabSettings settings)
     {
-        system.Settings.InjectTopLevelFallback(defaults);
+        system.Settings.InjectTopLevelFallback(overrides.WithFallback(defaults));
         if (risk is not null)
             system.Log.Warning("{0}", risk);
         sharing ??= AdvisoryCheck.Run(
@@ -113,6 +114,8 @@ internal sealed class MemberStores : Setup, IDisposable
         mark?.Warn = warning => system.Log.Warning("{0}", warning);
         return settings.History with
         {
+            JournalPluginId = PlugInOverrides.Apply(system, settings.Journal, overrides),
+            SnapshotPluginId = PlugInOverrides.Apply(system, settings.Snapshots, overrides),
             Refusal = damage,
             Mark = mark,
             LoneEpoch = loneEpoch,
@@ -146,7 +149,8 @@ internal sealed class MemberStores : Setup, IDisposable
                 () => PostgresDatabase.FindUnmodifiedPlugIn(settings.Journal, isJournal: true, databases.Config)
                     ?? PostgresDatabase.FindUnmodifiedPlugIn(settings.Snapshots, isJournal: false, databases.Config));
             stores.sharing = SharedJournal.FindOtherRows(settings.Journal, databases.Config);
-            (stores.defaults, stores.owner) = (databases.Defaults, databases.Owner);
+            (stores.defaults, stores.overrides) = (databases.Defaults, databases.Overrides);
+            stores.owner = databases.Owner;
             if (DatabaseFiles.IsSql(settings.Journal, databases.Config))
                 stores.mark = folder.OpenMark(settings.ServerId);
             stores.loneEpoch = folder.OpenLoneEpoch();
