@@ -90,8 +90,8 @@ internal sealed record HistorySettings
     /// <summary>Returns false while another process may have taken the journal over; null if none can.</summary>
     public Func<bool>? IsOnlyWriter { get; init; }
 
-    /// <summary>The ensemble that uses the snapshot store, if others can reach that store; else null.</summary>
-    public SnapshotOwner? Owner { get; init; }
+    /// <summary>The ensemble that uses the stores, if others can reach one of them; else null.</summary>
+    public RowOwner? Owner { get; init; }
 
     /// <summary>Why the stored data must not be opened; null if it may be.</summary>
     public string? Refusal { get; init; }

@@ -16,9 +16,6 @@ internal static class SnapshotNames
     /// <summary>Its only row is the last <see cref="SnapshotTaken"/>: a hint to which snapshot the journal will name.</summary>
     public static string Newest(string persistenceId) => $"{persistenceId}-snapshot-newest";
 
-    /// <summary>Its only row is the name of the <see cref="SnapshotOwner"/>.</summary>
-    public static string Owner(string persistenceId) => $"{persistenceId}-snapshot-owner";
-
     public static SnapshotSelectionCriteria Row(int number) =>
         new(number, DateTime.MaxValue, number, DateTime.MinValue);
 }

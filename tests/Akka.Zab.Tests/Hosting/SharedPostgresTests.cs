@@ -17,6 +17,8 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
         snapshots.class = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql"
         """;
 
+    private const string LocalSnapshots = "snapshots { provider-name = SQLite.MS, connection-string = \"\" }";
+
     private readonly TestFolder _files = new();
     private readonly Lazy<string> _database = new(postgres.CreateDatabase);
     private ActorSystem? _system;
@@ -105,8 +107,7 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
             foreach (var journal in new[] { database, postgres.CreateDatabase() })
             {
                 var config = Settings($"name = \"{stray}\"", $"stray-{production}-{stray}", journal, database);
-                var refusal = await (await StartAsync(config)).WhenStopped.WaitAsync(Hang.Limit);
-                await StopAsync();
+                var refusal = await RefusalAsync(config);
                 var offline = await Assert.ThrowsAsync<ConfigurationException>(
                     () => StoredData.OpenAsync(config, installs: true));
 
@@ -120,6 +121,45 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
+    public async Task A_new_folder_refuses_the_journal_of_another_name_wherever_the_snapshots_are()
+    {
+        (string Own, string Stray)[] variants =
+        [
+            (LocalSnapshots, LocalSnapshots), ("", LocalSnapshots), (LocalSnapshots, ""),
+            ($"{Unmodified}\n{LocalSnapshots}", LocalSnapshots),
+            ($"journal.tag-write-mode = TagTable, {LocalSnapshots}", "journal.tag-write-mode = TagTable"),
+        ];
+        foreach (var (index, variant) in variants.Index())
+        {
+            var database = postgres.CreateDatabase();
+            var own = Settings($"name = production\n{variant.Own}", $"own-{index}", database, database);
+            await CreateAsync(own, "/orders");
+            var before = SharedPostgres.Rows(database, "SELECT count(*) FROM journal");
+
+            var config = Settings($"name = staging\n{variant.Stray}", $"stray-{index}", database, database);
+
+            Assert.Contains("ensemble 'production'", await RefusalAsync(config), StringComparison.Ordinal);
+            Assert.Equal(before, SharedPostgres.Rows(database, "SELECT count(*) FROM journal"));
+            await CreateAsync(own, "/orders/more");
+        }
+    }
+
+    [PostgresFact]
+    public async Task A_journal_whose_rows_were_deleted_takes_the_name_of_its_next_server()
+    {
+        await CreateAsync(Settings("name = first"), "/a");
+        Sql("""
+            DELETE FROM journal WHERE persistence_id = 'zab-1';
+            DELETE FROM snapshot WHERE persistence_id LIKE 'zab-1-%'
+            """);
+
+        await CreateAsync(Settings("name = second", folder: "second"), "/a");
+
+        var refusal = await RefusalAsync(Settings($"name = first, {LocalSnapshots}", folder: "stray"));
+        Assert.Contains("belong to the ensemble 'second'", refusal, StringComparison.Ordinal);
+    }
+
+    [PostgresFact]
     public async Task A_folder_that_has_acknowledged_more_rows_than_another_name_has_does_not_take_them()
     {
         var own = postgres.CreateDatabase();
@@ -128,7 +168,7 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
             await CreateAsync(Settings("name = staging", "staging", own, own), path);
         var before = AllRows(Database);
 
-        var refusal = await (await StartAsync(Settings("name = staging", "staging"))).WhenStopped.WaitAsync(Hang.Limit);
+        var refusal = await RefusalAsync(Settings("name = staging", "staging"));
 
         Assert.Contains("belong to the ensemble 'production'", refusal, StringComparison.Ordinal);
         Assert.Equal(before, AllRows(Database));
@@ -144,11 +184,12 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
             await client.BackupAsync(file);
         await ZabBackups.RestoreAsync(Settings("name = production"), backup);
 
-        var stray = await StartAsync(Settings("name = staging", "staging"));
+        foreach (var variant in new[] { "", LocalSnapshots })
+        {
+            var refusal = await RefusalAsync(Settings($"name = staging\n{variant}", "staging"));
 
-        await Task.WhenAny(stray.WhenStopped, stray.WhenServingAsync()).WaitAsync(Hang.Limit);
-        await StopAsync();
-        Assert.Contains("belong to the ensemble 'production'", await stray.WhenStopped, StringComparison.Ordinal);
+            Assert.Contains("belong to the ensemble 'production'", refusal, StringComparison.Ordinal);
+        }
     }
 
     [PostgresFact]
@@ -158,15 +199,26 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
         await CreateAsync(Settings("name = second"), "/a/b");
 
         await CreateAsync(Settings("name = second", folder: "replaced"), "/a/b/c");
+        Assert.Equal(["2"], Sql("SELECT count(*) FROM journal WHERE persistence_id = 'zab-1-owner'"));
     }
 
     [PostgresFact]
     public async Task Rows_without_a_name_are_adopted_as_after_an_upgrade_or_the_advised_deletion()
     {
         await CreateAsync(Settings("name = original"), "/a");
-        Sql("DELETE FROM snapshot WHERE persistence_id = 'zab-1-snapshot-owner'");
+        foreach (var table in new[] { "journal", "snapshot" })
+            Sql($"DELETE FROM {table} WHERE persistence_id = 'zab-1-owner'");
 
         await CreateAsync(Settings("name = copy", folder: "copy"), "/a/b");
+    }
+
+    [PostgresFact]
+    public async Task A_damaged_name_stops_the_server_with_its_persistence_id()
+    {
+        await CreateAsync(Settings(), "/a");
+        Sql("UPDATE journal SET message = 'damaged' WHERE persistence_id = 'zab-1-owner'");
+
+        Assert.Contains("'zab-1-owner' cannot be read", await RefusalAsync(Settings()), StringComparison.Ordinal);
     }
 
     [PostgresFact]
@@ -218,6 +270,15 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
         await using (var client = await ZabClient.ConnectAsync(_system!, []))
             await client.CreateAsync(path, []).WaitAsync(Hang.Limit);
         await StopAsync();
+    }
+
+    /// <summary>Starts a server, and returns why it has stopped; null if it serves.</summary>
+    private async Task<string?> RefusalAsync(Config config)
+    {
+        var server = await StartAsync(config);
+        await Task.WhenAny(server.WhenStopped, server.WhenServingAsync()).WaitAsync(Hang.Limit);
+        await StopAsync();
+        return await server.WhenStopped;
     }
 
     private async Task<Zab> StartAsync(Config config)

@@ -38,8 +38,8 @@ internal sealed class MemberDatabases
     /// <summary>The actor system's configuration with those defaults and overrides.</summary>
     public Config Config { get; private set; }
 
-    /// <summary>The owner of snapshots in PostgreSQL, known after <see cref="Prepare"/>; else null.</summary>
-    public SnapshotOwner? Owner { get; private set; }
+    /// <summary>The owner of the rows in PostgreSQL, known after <see cref="Prepare"/>; else null.</summary>
+    public RowOwner? Owner { get; private set; }
 
     /// <summary>Creates and verifies the databases, converts the journal for its plug-in, and locks it.</summary>
     /// <exception cref="ConfigurationException">
@@ -61,8 +61,11 @@ internal sealed class MemberDatabases
                 Override(store, "auto-initialize = off");
         }
 
-        if (settings.Snapshots.IsPostgres && DatabaseFiles.IsSql(settings.Snapshots, Config))
-            Owner = new SnapshotOwner(settings.Name, IsNewFolder());
+        if (stores.Any(IsInPostgres))
+        {
+            Owner = new RowOwner(
+                settings.Name, IsNewFolder(), IsInPostgres(settings.Journal), IsInPostgres(settings.Snapshots));
+        }
     }
 
     private void UseFileIfUnnamed(StoreSettings store, string file)
@@ -76,6 +79,8 @@ internal sealed class MemberDatabases
         var added = ConfigurationFactory.ParseString($"{store.Key}.{setting}");
         (Overrides, Config) = (added.WithFallback(Overrides), added.WithFallback(Config));
     }
+
+    private bool IsInPostgres(StoreSettings store) => store.IsPostgres && DatabaseFiles.IsSql(store, Config);
 
     /// <summary>True if the folder has acknowledged no row. Only journals of SQL have a mark that shows it.</summary>
     private bool IsNewFolder() => DatabaseFiles.IsSql(settings.Journal, Config)

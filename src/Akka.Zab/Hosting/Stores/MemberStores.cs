@@ -24,7 +24,7 @@ internal sealed class MemberStores : Setup, IDisposable
     private string? sharing;
     private HighWaterMark? mark;
     private ILoneEpoch? loneEpoch;
-    private SnapshotOwner? owner;
+    private RowOwner? owner;
     private EarlyTree? tree;
 
     private MemberStores(DataFolder folder) => Folder = folder;
