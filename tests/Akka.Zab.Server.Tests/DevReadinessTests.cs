@@ -45,18 +45,32 @@ public sealed class DevReadinessTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akka.zab.admin.port=off")]
-    [InlineData("akka.zab.log.format=json")]
-    public async Task A_server_whose_HTTP_port_is_taken_is_ready_without_it(string setting)
+    [InlineData("text"), InlineData("json")]
+    public async Task A_server_whose_HTTP_port_is_taken_is_ready_without_it(string format)
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
         var port = ((IPEndPoint)taken.LocalEndpoint).Port;
 
-        await using var dev = ZabProcess.Start([.. Arguments(port), "--set", setting]);
+        await using var dev = ZabProcess.Start([.. Arguments(port), "--set", $"akka.zab.log.format={format}"]);
 
         await dev.LineAsync("so server 1 has no HTTP port");
         Assert.Equal($"ready: 127.0.0.1:{_clientPort}", await dev.LineAsync("ready: "));
+    }
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
+    public async Task Only_the_HTTP_port_of_the_settings_is_announced(bool isOff)
+    {
+        var port = FreePorts.One();
+        await using var dev = ZabProcess.Start(
+            [.. Arguments(FreePorts.One()), "--set", $"akka.zab.admin.port={(isOff ? "off" : port)}"]);
+
+        await dev.LineAsync("ready: ");
+
+        Assert.Equal(
+            isOff ? [] : [$"zab: HTTP at http://127.0.0.1:{port}"],
+            dev.Output.Split('\n', StringSplitOptions.TrimEntries).Where(static line => line.Contains("HTTP")));
     }
 
     private string[] Arguments(int httpPort) =>

@@ -40,7 +40,7 @@ internal sealed class DevEnsemble(DevOptions options)
         Prepare();
         try
         {
-            if (options.AdminPort != 0) SayHttp();
+            SayHttp();
             foreach (var server in _servers) server.Start();
             Say($"{options.Servers} servers on {DevOptions.Host}, data in {options.Data}");
             foreach (var server in _servers) Say($"Akka address of server {server.Id}: {server.AkkaAddress}");
@@ -77,15 +77,16 @@ internal sealed class DevEnsemble(DevOptions options)
     /// <summary>Prints the HTTP addresses. A server whose HTTP port is in use runs without it.</summary>
     private void SayHttp()
     {
-        var taken = options.Ids.Where(id => BindError(options.AdminPort + id - 1) is not null).ToArray();
-        var open = options.Ids.Except(taken).Select(options.HttpAddress).ToArray();
+        var taken = _servers.Where(server => server.HttpPort is { } port && BindError(port) is not null).ToArray();
+        var open = _servers.Except(taken).Select(server => server.HttpPort).OfType<int>().Distinct()
+            .Select(port => $"http://{DevOptions.Host}:{port}").ToArray();
         if (open is [var first, ..])
         {
             Say($"HTTP at {string.Join(", ", open)}");
             Say($"console at {first}/");
         }
-        foreach (var id in taken)
-            Say($"warning: port {options.AdminPort + id - 1} is in use, so server {id} has no HTTP port; "
+        foreach (var server in taken)
+            Say($"warning: port {server.HttpPort} is in use, so server {server.Id} has no HTTP port; "
                 + "choose others with --http-port");
     }
 

@@ -23,7 +23,8 @@ internal sealed record DevOptions(
 
     public string RemoteAddress(int id) => $"akka.tcp://{MemberAddresses.DefaultSystemName}@{Host}:{RemotePort + id - 1}";
 
-    public string HttpAddress(int id) => $"http://{Host}:{AdminPort + id - 1}";
+    /// <summary>A server's HTTP port; null for none.</summary>
+    public int? HttpPort(int id) => AdminPort == 0 ? null : AdminPort + id - 1;
 
     public string Folder(int id) => Path.Combine(Data, $"{id}");
 
@@ -42,7 +43,7 @@ internal sealed record DevOptions(
               members = [{{members}}
               ]
               client-port { host = "localhost", port = {{ClientPort + id - 1}} }
-              admin.port = {{(AdminPort == 0 ? "off" : $"{AdminPort + id - 1}")}}
+              admin.port = {{(HttpPort(id) is { } http ? $"{http}" : "off")}}
             }
             akka.remote.dot-netty.tcp { hostname = "{{Host}}", port = {{RemotePort + id - 1}} }
 
