@@ -15,6 +15,9 @@ namespace Akka.Zab.History;
 /// <param name="InSnapshots">True to keep the name in the snapshot store.</param>
 internal sealed record RowOwner(string Name, bool IsNewFolder, bool InJournal, bool InSnapshots)
 {
+    /// <summary>The persistence id under which a server stores the name.</summary>
+    public static string PersistenceIdOf(string server) => $"{server}-owner";
+
     /// <summary>Compares and replaces the stored names. An operator's command names only an empty journal.</summary>
     /// <param name="context">The history's context.</param>
     /// <param name="snapshots">The snapshot store.</param>
@@ -24,7 +27,7 @@ internal sealed record RowOwner(string Name, bool IsNewFolder, bool InJournal, b
     public async Task<object> ClaimAsync(
         IActorContext context, IActorRef snapshots, HistorySettings history, long lastRow)
     {
-        var (server, id, log) = (history.PersistenceId, $"{history.PersistenceId}-owner", context.GetLogger());
+        var (server, id, log) = (history.PersistenceId, PersistenceIdOf(history.PersistenceId), context.GetLogger());
         var journal = InJournal ? context.ActorOf(JournalOwnerRows.Props(id, history)) : null;
         try
         {

@@ -51,32 +51,6 @@ internal static partial class PostgresDatabase
         return risks.Count == 0 ? null : $"The plug-in of {key} {text}. Remove that setting.";
     }
 
-    /// <summary>True if a store is in PostgreSQL, and has all its tables.</summary>
-    /// <exception cref="ConfigurationException">
-    /// The database cannot be used, or the role may not create the missing tables.
-    /// </exception>
-    public static bool HasTables(StoreSettings store, bool isJournal, Config config)
-    {
-        if (!store.IsPostgres || !DatabaseFiles.IsSql(store, config))
-            return false;
-        var (schema, tables) = isJournal
-            ? NamesOf(JournalRows.ConfigOf(config.GetConfig(store.Key)))
-            : NamesOf(new SnapshotTable(config.GetConfig(store.Key)).Settings.TableConfig);
-        // Tables are created in the current schema, so those later in the search path do not count. The journal's
-        // unique constraint is added after its table.
-        const string query = """
-            SELECT true FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
-            WHERE nspname = coalesce(nullif($1, ''), current_schema()) AND relname = $2
-              AND ($3 OR EXISTS (SELECT FROM pg_index WHERE indrelid = pg_class.oid AND indisunique AND indnatts > 1))
-            """;
-        var exist = false;
-        Use(store, connection => exist = tables.All(
-            table => connection.Query(query, schema ?? "", table, table != tables[0]) is [true]));
-        if (!exist && config.GetBoolean($"{store.Key}.auto-initialize"))
-            RequireRightToCreate(store, schema ?? "");
-        return exist;
-    }
-
     /// <summary>Refuses a standby as a transient error. One that lags would look as if it had lost rows.</summary>
     /// <exception cref="ConfigurationException">The database is a standby, or cannot be used.</exception>
     public static void RequirePrimary(StoreSettings store) => Use(store, static connection =>
@@ -128,47 +102,11 @@ internal static partial class PostgresDatabase
     public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
         new($"{NameOf(store)} cannot be used: {Reason(store, cause)}", cause);
 
-    // The plug-in would retry forever, with a stack trace for each attempt.
-    private static void RequireRightToCreate(StoreSettings store, string schema) => Use(store, connection =>
-    {
-        const string query = """
-            SELECT nspname::text FROM pg_namespace
-            WHERE nspname = coalesce(nullif($1, ''), current_schema()) AND NOT has_schema_privilege(oid, 'CREATE')
-            """;
-        if (connection.Query(query, schema) is [string name])
-        {
-            throw new ConfigurationException(
-                $"{NameOf(store)} lacks its tables, and the role may not create them. For the first start, grant it "
-                + $"CREATE on the schema '{name}'.");
-        }
-    });
+    public static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Source}";
 
-    private static (string? Schema, List<string> Tables) NamesOf(SnapshotTableConfiguration snapshots) =>
-        (snapshots.SchemaName, [snapshots.SnapshotTable.Name]);
-
-    private static (string? Schema, List<string> Tables) NamesOf(JournalConfig journal)
-    {
-        var names = journal.TableConfig;
-        List<string> tables = [names.EventJournalTable.Name];
-        if (journal.PluginConfig.TagMode != TagMode.Csv)
-            tables.Add(names.TagTable.Name);
-        if (journal.DaoConfig.SqlCommonCompatibilityMode)
-            tables.Add(names.MetadataTable.Name);
-        return (names.SchemaName, tables);
-    }
-
-    /// <summary>The driver and the database quote the host, user or database, which may include a password.</summary>
-    private static string Reason(StoreSettings store, Exception cause) =>
-        MisplacedPassword().IsMatch(store.ConnectionString)
-            ? "a password seems to be part of another value. Write KEY=VALUE;KEY=VALUE, with semicolons."
-            : (cause as PostgresException)?.MessageText ?? cause.Message;
-
-    [GeneratedRegex(@"=[^;]*(password|pwd|psw)\s*=|=[^;]*://[^;]*@", RegexOptions.IgnoreCase)]
-    private static partial Regex MisplacedPassword();
-
-    private static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Source}";
-
-    private static void Use(StoreSettings store, Action<NpgsqlConnection> use)
+    /// <summary>Runs queries on a new connection.</summary>
+    /// <exception cref="ConfigurationException">The database cannot be used.</exception>
+    public static void Use(StoreSettings store, Action<NpgsqlConnection> use)
     {
         try
         {
@@ -180,4 +118,13 @@ internal static partial class PostgresDatabase
             throw Unusable(store, e);
         }
     }
+
+    /// <summary>The driver and the database quote the host, user or database, which may include a password.</summary>
+    private static string Reason(StoreSettings store, Exception cause) =>
+        MisplacedPassword().IsMatch(store.ConnectionString)
+            ? "a password seems to be part of another value. Write KEY=VALUE;KEY=VALUE, with semicolons."
+            : (cause as PostgresException)?.MessageText ?? cause.Message;
+
+    [GeneratedRegex(@"=[^;]*(password|pwd|psw)\s*=|=[^;]*://[^;]*@", RegexOptions.IgnoreCase)]
+    private static partial Regex MisplacedPassword();
 }

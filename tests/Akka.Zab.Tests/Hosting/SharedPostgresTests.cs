@@ -95,6 +95,87 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
+    public async Task A_new_schema_with_the_name_of_the_role_does_not_hide_the_rows()
+    {
+        foreach (var variant in new[] { "", LocalSnapshots })
+        {
+            var (database, folder) = (postgres.CreateDatabase(), $"own-{variant.Length}");
+            await CreateAsync(Settings(variant, folder, database, database), "/orders");
+            SharedPostgres.Rows(database, "CREATE SCHEMA AUTHORIZATION current_user");
+
+            foreach (var host in new[] { $"replacement-{variant.Length}", folder })
+            {
+                var refusal = await Assert.ThrowsAsync<ConfigurationException>(
+                    () => StartAsync(Settings(variant, host, database, database)));
+
+                Assert.Contains("Search Path=public", refusal.Message, StringComparison.Ordinal);
+            }
+
+            Assert.Empty(SharedPostgres.Rows(database, "SELECT 1 FROM pg_tables WHERE schemaname = current_user"));
+            var advised = $"{database};Search Path=public";
+            await CreateAsync(Settings(variant, folder, advised, advised), "/orders/more");
+        }
+    }
+
+    [PostgresFact]
+    public async Task A_new_schema_with_the_name_of_the_role_does_not_hide_the_snapshots()
+    {
+        const string localJournal = "journal { provider-name = SQLite.MS, connection-string = \"\" }";
+        var backup = Path.Combine(_files.FullName, "zab.backup");
+        await (await StartAsync(Settings($"{localJournal}\n{LocalSnapshots}", "lost"))).WhenServingAsync();
+        await using (var client = await ZabClient.ConnectAsync(_system!, []))
+        await using (var file = File.Create(backup))
+            await client.BackupAsync(file);
+        // A restore stores a snapshot.
+        await ZabBackups.RestoreAsync(Settings(localJournal), backup);
+        Sql("CREATE SCHEMA AUTHORIZATION current_user");
+
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(Settings(localJournal)));
+
+        Assert.Matches("akka.zab.snapshots.*Search Path=public", refusal.Message);
+    }
+
+    [PostgresFact]
+    public async Task A_role_starts_in_its_own_schema_beside_tables_that_are_not_its_data()
+    {
+        await CreateAsync(Settings(), "/public");
+        // One role may only read the other ensemble, one finds no rows of its id, and one finds other columns.
+        string[] changes =
+        [
+            "GRANT SELECT ON journal, snapshot TO PUBLIC",
+            """
+            GRANT ALL ON journal, snapshot TO PUBLIC;
+            UPDATE journal SET persistence_id = 'order-' || persistence_id;
+            UPDATE snapshot SET persistence_id = 'order-' || persistence_id
+            """,
+            "ALTER TABLE snapshot RENAME persistence_id TO account",
+        ];
+        foreach (var (index, change) in changes.Index())
+        {
+            Sql($"CREATE USER tenant{index}; CREATE SCHEMA AUTHORIZATION tenant{index}; {change}");
+            var own = $"{Database};Username=tenant{index}";
+
+            await CreateAsync(Settings(folder: $"tenant{index}", journal: own, snapshots: own), "/public");
+        }
+    }
+
+    [PostgresFact]
+    public async Task A_missing_schema_is_refused_at_once()
+    {
+        Config[] configs =
+        [
+            Settings("journal.default.schema-name = missing"), Settings("snapshots.default.schema-name = missing"),
+            Settings(journal: $"{Database};Search Path=missing"),
+        ];
+        foreach (var config in configs)
+        {
+            var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(config));
+
+            Assert.Contains("Create the schema", refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [PostgresFact]
     public async Task A_new_folder_refuses_the_rows_of_another_name_and_changes_none()
     {
         foreach (var (production, stray) in new[] { ("production", "staging"), ("", "staging"), ("production", "") })

@@ -54,11 +54,14 @@ internal sealed class MemberDatabases
         CreateFile(settings.Snapshots, folder.Snapshots);
         ConvertJournal();
         folder.JournalLock = JournalLock.Acquire(settings, Config);
-        foreach (var store in stores)
+        foreach (var store in stores.Where(IsInPostgres))
         {
+            var tables = new PostgresTables(settings, store, Config);
             // Initialization would lock the tables for all servers, wait for every dump, and need their owner.
-            if (PostgresDatabase.HasTables(store, isJournal: store == settings.Journal, Config))
+            if (tables.Exist())
                 Override(store, "auto-initialize = off");
+            else if (Config.GetBoolean($"{store.Key}.auto-initialize"))
+                tables.VerifyCreation();
         }
 
         if (stores.Any(IsInPostgres))

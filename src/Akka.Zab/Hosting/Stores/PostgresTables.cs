@@ -1,0 +1,114 @@
+using Akka.Configuration;
+using Akka.Persistence.Sql.Config;
+using Akka.Zab.History;
+using Akka.Zab.Journal;
+using Npgsql;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>The tables of a store in PostgreSQL: whether they exist, and whether a start may create them.</summary>
+internal sealed class PostgresTables
+{
+    private readonly StoreSettings _store;
+    private readonly string _schema;
+    private readonly List<string> _names;
+    private readonly string _idColumn;
+    private readonly string[] _persistenceIds;
+
+    /// <summary>Derives the names, without I/O.</summary>
+    /// <param name="settings">The member.</param>
+    /// <param name="store">Its journal or its snapshot store.</param>
+    /// <param name="config">The configuration of its actor system, with the defaults.</param>
+    public PostgresTables(ZabSettings settings, StoreSettings store, Config config)
+    {
+        _store = store;
+        _persistenceIds =
+        [
+            .. settings.Members.Select(static member => member.Id).Append(settings.ServerId)
+                .Select(HistorySettings.NameOf)
+                .SelectMany(static id => new[] { id, SnapshotNames.Newest(id), RowOwner.PersistenceIdOf(id) }),
+        ];
+        if (store == settings.Journal)
+        {
+            var journal = JournalRows.ConfigOf(config.GetConfig(store.Key));
+            var tables = journal.TableConfig;
+            (_schema, _names) = (tables.SchemaName ?? "", [tables.EventJournalTable.Name]);
+            _idColumn = tables.EventJournalTable.ColumnNames.PersistenceId;
+            if (journal.PluginConfig.TagMode != TagMode.Csv)
+                _names.Add(tables.TagTable.Name);
+            if (journal.DaoConfig.SqlCommonCompatibilityMode)
+                _names.Add(tables.MetadataTable.Name);
+        }
+        else
+        {
+            var tables = new SnapshotTable(config.GetConfig(store.Key)).Settings.TableConfig;
+            (_schema, _names) = (tables.SchemaName ?? "", [tables.SnapshotTable.Name]);
+            _idColumn = tables.SnapshotTable.ColumnNames.PersistenceId;
+        }
+    }
+
+    /// <summary>True if the store has all its tables.</summary>
+    /// <exception cref="ConfigurationException">The database cannot be used.</exception>
+    public bool Exist()
+    {
+        // Tables are created in the current schema, so those later in the search path do not count. The journal's
+        // unique constraint is added after its table.
+        const string query = """
+            SELECT true FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+            WHERE nspname = coalesce(nullif($1, ''), current_schema()) AND relname = $2
+              AND ($3 OR EXISTS (SELECT FROM pg_index WHERE indrelid = pg_class.oid AND indisunique AND indnatts > 1))
+            """;
+        var exist = false;
+        PostgresDatabase.Use(_store, connection => exist = _names.All(
+            table => connection.Query(query, _schema, table, table != _names[0]) is [true]));
+        return exist;
+    }
+
+    /// <summary>Verifies that the plug-in can create the tables, and that they would hide no data.</summary>
+    /// <exception cref="ConfigurationException">It must not try, or the database cannot be used.</exception>
+    public void VerifyCreation() => PostgresDatabase.Use(_store, connection =>
+    {
+        if ((FindHiddenRows(connection) ?? FindObstacle(connection)) is { } problem)
+            throw new ConfigurationException($"{PostgresDatabase.NameOf(_store)} {problem}");
+    });
+
+    // The default search path prefers a schema with the role's name as soon as one exists. New tables there would also
+    // replace those of the servers that are running. A schema that the settings have chosen is intended.
+    private string? FindHiddenRows(NpgsqlConnection connection)
+    {
+        const string query = """
+            SELECT nspname::text, current_schema()::text
+            FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+              JOIN pg_attribute ON attrelid = pg_class.oid
+            WHERE relname = $1 AND attname = $2 AND pg_table_is_visible(pg_class.oid) AND nspname <> current_schema()
+              AND current_setting('search_path') LIKE '"$user"%'
+              AND has_table_privilege(pg_class.oid, 'SELECT') AND has_table_privilege(pg_class.oid, 'INSERT')
+            """;
+        if (_schema.Length > 0 || connection.Query(query, _names[0], _idColumn) is not [string used, string preferred])
+            return null;
+        var rows = $"SELECT true FROM {PostgresAppender.TableOf(used, _names[0])} "
+            + $"WHERE {PostgresAppender.Quoted(_idColumn)}::text = ANY ($1) LIMIT 1";
+        return connection.Query(rows, [_persistenceIds]) is [true]
+            ? $"has rows of Akka.Zab in the schema '{used}', but PostgreSQL now prefers the schema '{preferred}', "
+                + $"where new tables would hide them. To use those rows, add 'Search Path={used}' to the connection "
+                + $"strings. For a new ensemble, add 'Search Path={preferred}'."
+            : null;
+    }
+
+    // The plug-in would retry forever, with a stack trace for each attempt.
+    private string? FindObstacle(NpgsqlConnection connection)
+    {
+        const string query = """
+            SELECT nspname::text, has_schema_privilege(oid, 'CREATE') FROM pg_namespace
+            WHERE nspname = coalesce(nullif($1, ''), current_schema())
+            """;
+        return connection.Query(query, _schema) switch
+        {
+            [string name, false] => "lacks its tables, and the role may not create them. For the first start, grant it "
+                + $"CREATE on the schema '{name}'.",
+            [] => $"has no schema {(_schema.Length > 0 ? $"'{_schema}'" : "in its search path that the role may use")}"
+                + ". Create the schema, and grant the role USAGE and CREATE on it.",
+            _ => null,
+        };
+    }
+}
