@@ -46,6 +46,51 @@ public class StandOffScenarios : Scenario
         BothServeAtOnce();
     }
 
+    [Fact]
+    public void A_follower_joins_again_when_its_leader_has_restarted_with_the_same_round_and_vote()
+    {
+        Stage.Start(1, 2);
+        Stage.Unreachable(1, 3);
+        Stage.Unreachable(2, 3);
+        Stage.RunUntilSent(1, 2, "ACKEPOCH");
+        Stage.Crash(2);
+        Stage.LoseAll(1, 2);
+        Stage.LoseAll(2, 1);
+
+        Stage.Start(2);
+        Stage.Unreachable(2, 3);
+
+        BothServeAtOnce();
+    }
+
+    /// <summary>
+    /// The messages of a link can overtake the leader's last vote. Another election would undo a leadership transfer.
+    /// </summary>
+    [Theory]
+    [InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
+    public void A_late_vote_of_the_elected_leader_starts_no_election(int roundTrips)
+    {
+        Serve(1, 2, 3);
+        Lose(3);
+        Stage.Duplicate(2, 1);
+        Stage.Deliver<Notification>(2, 1);
+        for (var trip = 0; trip < roundTrips; trip++)
+        {
+            Stage.DeliverAll(1, 2);
+            FlushAll(2);
+            Stage.Delay(2, 1);
+            while (Stage.Waiting(2, 1).Count > 1)
+                Stage.Deliver(2, 1);
+            FlushAll(1);
+        }
+
+        Assert.Equal(ServerRole.Looking, Stage.Deliver<Notification>(2, 1).State);
+
+        Assert.Equal(ServerRole.Following, Stage.Status(1).Role);
+        BothServeAtOnce();
+        Assert.Equal(2, Stage.Status(2).Epoch);
+    }
+
     /// <summary>
     /// A server that has restarted does not know from whom it has accepted the epoch, so it promises nothing. Here it has
     /// lost its history before, and the leader needs the promise of every server.
