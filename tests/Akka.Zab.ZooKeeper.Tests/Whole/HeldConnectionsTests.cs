@@ -48,7 +48,13 @@ public sealed class HeldConnectionsTests
     public async Task Clients_of_voters_and_observers_notice_neither_a_leadership_transfer_nor_the_removal_of_the_leader()
     {
         int[] ids = [1, 2, 3, 4];
-        using var servers = new LocalEnsemble(Reconfigurable) { Size = 4, Observers = 1, HasClientPorts = true };
+        // The fixture's scaled tick would give the successor a tenth of the time that it has by default.
+        using var servers = new LocalEnsemble($"{Reconfigurable}, tick-time = 2s")
+        {
+            Size = 4,
+            Observers = 1,
+            HasClientPorts = true,
+        };
         foreach (var id in ids) servers.Start(id);
         var first = await servers.ElectedAsync();
         var second = (first % 3) + 1;
