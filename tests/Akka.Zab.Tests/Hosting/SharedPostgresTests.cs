@@ -160,19 +160,15 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
     }
 
     [PostgresFact]
-    public async Task A_missing_schema_is_refused_at_once()
+    public async Task A_server_serves_once_its_missing_schema_has_been_created()
     {
-        Config[] configs =
-        [
-            Settings("journal.default.schema-name = missing"), Settings("snapshots.default.schema-name = missing"),
-            Settings(journal: $"{Database};Search Path=missing"),
-        ];
-        foreach (var config in configs)
-        {
-            var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(config));
+        var server = await StartAsync(
+            Settings("journal.default.schema-name = late, snapshots.default.schema-name = late"));
 
-            Assert.Contains("Create the schema", refusal.Message, StringComparison.Ordinal);
-        }
+        Sql("CREATE SCHEMA late");
+
+        await server.WhenServingAsync().WaitAsync(Hang.Limit);
+        Assert.Equal(["2"], Sql("SELECT count(*) FROM pg_tables WHERE schemaname = 'late'"));
     }
 
     [PostgresFact]

@@ -68,7 +68,7 @@ internal sealed class PostgresTables
     /// <exception cref="ConfigurationException">It must not try, or the database cannot be used.</exception>
     public void VerifyCreation() => PostgresDatabase.Use(_store, connection =>
     {
-        if ((FindHiddenRows(connection) ?? FindObstacle(connection)) is { } problem)
+        if ((FindHiddenRows(connection) ?? FindMissingPrivilege(connection)) is { } problem)
             throw new ConfigurationException($"{PostgresDatabase.NameOf(_store)} {problem}");
     });
 
@@ -95,20 +95,17 @@ internal sealed class PostgresTables
             : null;
     }
 
-    // The plug-in would retry forever, with a stack trace for each attempt.
-    private string? FindObstacle(NpgsqlConnection connection)
+    // The plug-in would retry forever, with a stack trace for each attempt. A missing schema is not refused, because a
+    // deployment may create it while the plug-in waits.
+    private string? FindMissingPrivilege(NpgsqlConnection connection)
     {
         const string query = """
-            SELECT nspname::text, has_schema_privilege(oid, 'CREATE') FROM pg_namespace
-            WHERE nspname = coalesce(nullif($1, ''), current_schema())
+            SELECT nspname::text FROM pg_namespace
+            WHERE nspname = coalesce(nullif($1, ''), current_schema()) AND NOT has_schema_privilege(oid, 'CREATE')
             """;
-        return connection.Query(query, _schema) switch
-        {
-            [string name, false] => "lacks its tables, and the role may not create them. For the first start, grant it "
-                + $"CREATE on the schema '{name}'.",
-            [] => $"has no schema {(_schema.Length > 0 ? $"'{_schema}'" : "in its search path that the role may use")}"
-                + ". Create the schema, and grant the role USAGE and CREATE on it.",
-            _ => null,
-        };
+        return connection.Query(query, _schema) is [string name]
+            ? "lacks its tables, and the role may not create them. For the first start, grant it CREATE on the schema "
+                + $"'{name}'."
+            : null;
     }
 }
