@@ -103,17 +103,18 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
             await CreateAsync(Settings(variant, folder, database, database), "/orders");
             SharedPostgres.Rows(database, "CREATE SCHEMA AUTHORIZATION current_user");
 
-            foreach (var host in new[] { $"replacement-{variant.Length}", folder })
+            // A server that joins knows none of the ids that have rows.
+            foreach (var (id, host) in new[] { (4, $"added-{folder}"), (1, $"replaced-{folder}"), (1, folder) })
             {
                 var refusal = await Assert.ThrowsAsync<ConfigurationException>(
-                    () => StartAsync(Settings(variant, host, database, database)));
+                    () => StartAsync(Settings($"server-id = {id}\n{variant}", host, database, database)));
 
-                Assert.Contains("Search Path=public", refusal.Message, StringComparison.Ordinal);
+                Assert.Contains("schema-name = public", refusal.Message, StringComparison.Ordinal);
             }
 
             Assert.Empty(SharedPostgres.Rows(database, "SELECT 1 FROM pg_tables WHERE schemaname = current_user"));
-            var advised = $"{database};Search Path=public";
-            await CreateAsync(Settings(variant, folder, advised, advised), "/orders/more");
+            var advised = $"journal.default.schema-name = public\nsnapshots.default.schema-name = public\n{variant}";
+            await CreateAsync(Settings(advised, folder, database, database), "/orders/more");
         }
     }
 
@@ -132,7 +133,7 @@ public sealed class SharedPostgresTests(SharedPostgres postgres) : IClassFixture
 
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StartAsync(Settings(localJournal)));
 
-        Assert.Matches("akka.zab.snapshots.*Search Path=public", refusal.Message);
+        Assert.Matches("of akka.zab.snapshots.*schema-name = public", refusal.Message);
     }
 
     [PostgresFact]

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Persistence.Sql.Config;
 using Akka.Zab.History;
 using Akka.Zab.Journal;
+using Akka.Zab.Protocol;
 using Npgsql;
 
 namespace Akka.Zab.Hosting;
@@ -13,7 +14,6 @@ internal sealed class PostgresTables
     private readonly string _schema;
     private readonly List<string> _names;
     private readonly string _idColumn;
-    private readonly string[] _persistenceIds;
 
     /// <summary>Derives the names, without I/O.</summary>
     /// <param name="settings">The member.</param>
@@ -22,12 +22,6 @@ internal sealed class PostgresTables
     public PostgresTables(ZabSettings settings, StoreSettings store, Config config)
     {
         _store = store;
-        _persistenceIds =
-        [
-            .. settings.Members.Select(static member => member.Id).Append(settings.ServerId)
-                .Select(HistorySettings.NameOf)
-                .SelectMany(static id => new[] { id, SnapshotNames.Newest(id), RowOwner.PersistenceIdOf(id) }),
-        ];
         if (store == settings.Journal)
         {
             var journal = JournalRows.ConfigOf(config.GetConfig(store.Key));
@@ -86,12 +80,16 @@ internal sealed class PostgresTables
             """;
         if (_schema.Length > 0 || connection.Query(query, _names[0], _idColumn) is not [string used, string preferred])
             return null;
+        // All ids count, because a server that joins does not know the members. A pattern could not use the index.
+        var ids = Enumerable.Range(1, ServerSet.Greatest).Select(HistorySettings.NameOf)
+            .SelectMany(static id => new[] { id, SnapshotNames.Newest(id), RowOwner.PersistenceIdOf(id) }).ToArray();
         var rows = $"SELECT true FROM {PostgresAppender.TableOf(used, _names[0])} "
             + $"WHERE {PostgresAppender.Quoted(_idColumn)}::text = ANY ($1) LIMIT 1";
-        return connection.Query(rows, [_persistenceIds]) is [true]
+        return connection.Query(rows, [ids]) is [true]
             ? $"has rows of Akka.Zab in the schema '{used}', but PostgreSQL now prefers the schema '{preferred}', "
-                + $"where new tables would hide them. To use those rows, add 'Search Path={used}' to the connection "
-                + $"strings. For a new ensemble, add 'Search Path={preferred}'."
+                + $"where new tables would hide them. To use those rows, set default.schema-name = {used} in "
+                + "akka.zab.journal and akka.zab.snapshots, on every server. For a new ensemble, set it to a schema "
+                + "that does not have the role's name."
             : null;
     }
 
