@@ -46,6 +46,9 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.12", "größe=two", "zab.backup")]
     [InlineData("0.12", "größe=two", "history")]
     [InlineData("0.12", "gone=soon größe=one", "history", "--at", "0x100000007")]
+    [InlineData("0.13", "größe=two", "zab.backup")]
+    [InlineData("0.13", "größe=two", "history")]
+    [InlineData("0.13", "gone=soon größe=one", "history", "--at", "0x100000007")]
     public async Task A_backup_and_a_history_are_verified_and_restored(
         string release, string expected, params string[] source)
     {
@@ -71,6 +74,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.10", "digest:ann")]
     [InlineData("0.11", "digest:ann")]
     [InlineData("0.12", "digest:ann")]
+    [InlineData("0.13", "digest:ann")]
     public async Task A_history_keeps_its_authors(string release, string author)
     {
         await ExtractAsync(release);
@@ -92,6 +96,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.10")]
     [InlineData("0.11")]
     [InlineData("0.12")]
+    [InlineData("0.13")]
     public async Task An_export_is_imported(string release)
     {
         await ExtractAsync(release);
