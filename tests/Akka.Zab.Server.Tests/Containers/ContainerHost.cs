@@ -37,7 +37,8 @@ internal sealed class ContainerHost : IAsyncDisposable
     public ContainerHost(UnpackedImage image, IEnumerable<string> names, bool isIPv6)
     {
         _image = image;
-        (_prefix, _mask) = isIPv6 ? ("fd00:7::", "/64 nodad") : ("10.77.0.", "/24");
+        (_prefix, _mask, ServiceRange) =
+            isIPv6 ? ("fd00:7::", "/64 nodad", "fd00:8::/112") : ("10.77.0.", "/24", "10.78.0.0/24");
         Configure(_bridge, $"ip link set lo up; ip link add br0 up type bridge; ip addr add {Address}{_mask} dev br0");
         _mounts = new[] { "/usr", "/lib", "/lib64", "/dev", _dotNet }.Where(Path.Exists).ToDictionary(path => path);
         _mounts["/etc/nsswitch.conf"] = _files.Write("nsswitch.conf", "hosts: files\n");
@@ -48,6 +49,9 @@ internal sealed class ContainerHost : IAsyncDisposable
 
     /// <summary>The address of the bridge between the containers.</summary>
     public string Address => $"{_prefix}1";
+
+    /// <summary>An unused range of the same address family, for Kubernetes' services.</summary>
+    public string ServiceRange { get; }
 
     /// <summary>The wrapper that runs a command on that bridge.</summary>
     public string[] OnBridge => In(_bridge);

@@ -7,9 +7,9 @@ public abstract class ClusterTest : IAsyncLifetime
     protected const string Upgrade = "helm upgrade zab hocon/chart -f values.yaml";
     protected const string Zab = "kubectl exec zab-0 -- ./zab";
 
-    protected ClusterTest(UnpackedImage image)
+    protected ClusterTest(UnpackedImage image, bool isIPv6 = false)
     {
-        Host = new ContainerHost(image, [], isIPv6: false);
+        Host = new ContainerHost(image, [], isIPv6);
         Cluster = new ControlPlane(Host);
         Cluster.Files.Write("values.yaml", ChartPage.Block("Install"));
     }

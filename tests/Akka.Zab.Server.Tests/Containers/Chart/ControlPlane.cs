@@ -61,7 +61,7 @@ internal sealed class ControlPlane(ContainerHost host) : IAsyncDisposable
             "kube-apiserver",
             $"--etcd-servers http://127.0.0.1:2379 --bind-address 127.0.0.1 --advertise-address {host.Address} "
             + "--cert-dir certificates --token-auth-file tokens.csv --admission-control-config-file admission.yaml "
-            + $"--service-cluster-ip-range 10.78.0.0/24 --service-account-issuer {Url} "
+            + $"--service-cluster-ip-range {host.ServiceRange} --service-account-issuer {Url} "
             + "--service-account-key-file accounts.key --service-account-signing-key-file accounts.key");
         await UntilAsync("kubectl get --raw /readyz");
         Start(
