@@ -49,8 +49,8 @@ public static class ZabResourceBuilderExtensions
                 {
                     "dev", "--servers", "1", "--data", resource.DataFolder ?? data.Folder,
                     "--client-port", TargetPort(ZabResource.ClientEndpoint),
-                    "--remote-port", TargetPort(ZabResource.AkkaEndpoint),
-                    "--admin-port", TargetPort(ZabResource.HttpEndpoint),
+                    "--akka-port", TargetPort(ZabResource.AkkaEndpoint),
+                    "--http-port", TargetPort(ZabResource.HttpEndpoint),
                 }) context.Args.Add(argument);
             });
 

@@ -80,7 +80,7 @@ public sealed class DevFoldersTests : IDisposable
     private async Task RefusedAsync(string sentence, params string[] more)
     {
         var (exitCode, output) = await ZabProcess.RunAsync([
-            "dev", "--data", _folder, "--client-port", "28181", "--remote-port", "28051", .. more]);
+            "dev", "--data", _folder, "--client-port", "28181", "--akka-port", "28051", .. more]);
         Assert.Equal(1, exitCode);
         Assert.StartsWith(sentence, Assert.Single(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
     }

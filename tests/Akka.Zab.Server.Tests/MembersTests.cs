@@ -181,14 +181,14 @@ public class MembersTests
         var version = without[(without.IndexOf("version=", StringComparison.Ordinal) + 8)..].Trim();
         var spec = $"3={new Uri(ensemble.Addresses[2]).Authority}:1:observer;127.0.0.1:{ensemble.Ports[2]}";
         Assert.Contains(
-            "another version than expected", await ZabAsync(1, ["members", "add", spec, "--from-version", "1", .. session]));
-        var added = await ZabAsync(0, ["members", "add", spec, "--from-version", version, .. session]);
+            "another version than expected", await ZabAsync(1, ["members", "add", spec, "--version-is", "1", .. session]));
+        var added = await ZabAsync(0, ["members", "add", spec, "--version-is", version, .. session]);
         Assert.Contains(":1:observer;", added);
         Assert.Contains("warning: /zookeeper/config publishes client addresses", added);
         await ZabAsync(0, ["lead", "--to", $"{3 - other}", .. session]);
         await Poll.UntilAsync(() => ensemble.Log(3 - other).Contains("members unpublish"), _patience);
         Assert.Contains(
-            "--version-is must be", await ZabAsync(1, ["members", "remove", "3", "--from-version", "x", .. session]));
+            "--version-is must be", await ZabAsync(1, ["members", "remove", "3", "--version-is", "x", .. session]));
 
         using var folder = new TestFolder();
         var file = Path.Combine(folder, "members.cfg");

@@ -89,8 +89,8 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     {
         string[] arguments =
         [
-            "dev", "--data", Folder, "--client-port", $"{_clientPort}", "--remote-port", $"{_remotePort}",
-            "--admin-port", $"{(_hasHttp ? HttpPort : 0)}", .. more,
+            "dev", "--data", Folder, "--client-port", $"{_clientPort}", "--akka-port", $"{_remotePort}",
+            "--http-port", $"{(_hasHttp ? HttpPort : 0)}", .. more,
         ];
         _dev = _program is null ? ZabProcess.Start(arguments) : ZabProcess.StartProgram(_program, arguments);
         await _dev.LineAsync("ready: ");

@@ -44,7 +44,7 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
     {
         var (exitCode, output) = await ZabProcess.RunAsync(
         [
-            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{AkkaPort}",
+            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--output", PathOf(""), "--akka-port", $"{AkkaPort}",
             "--client-port", $"{ClientPort}", "--http-port", $"{HttpPort}", "--client", "app", "--client", "orders",
             .. Options,
         ]);

@@ -34,7 +34,7 @@ public sealed class HostAdviceTests
     public async Task Embedded_members_form_an_ensemble_with_PEM_files()
     {
         using var files = new FolderOfFiles();
-        Assert.Equal(0, (await InProcessCommand.RunAsync("init", "127.0.0.1", "--out", files.PathOf("a"))).ExitCode);
+        Assert.Equal(0, (await InProcessCommand.RunAsync("init", "127.0.0.1", "--output", files.PathOf("a"))).ExitCode);
         var tls = MarkdownPage.Read("src/docs/develop/embedding.md").BlockWith("enable-ssl")
             .Replace("app1.pem", files.PathOf("a/server-1/server.pem")).Replace("ca.pem", files.PathOf("a/ca/ca.pem"));
         var ports = FreePorts.Of(2);

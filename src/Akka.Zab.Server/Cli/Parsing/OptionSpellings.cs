@@ -2,7 +2,9 @@ using System.CommandLine;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>The other released spellings of options. Each works on every command that has the option.</summary>
+/// <summary>
+/// The aliases that the manual of 0.13 lists. No later manual does, so the release after 0.14 can drop them.
+/// </summary>
 internal static class OptionSpellings
 {
     private static readonly Dictionary<string, string> _byName = new()
