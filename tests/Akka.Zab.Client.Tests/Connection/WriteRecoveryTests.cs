@@ -39,13 +39,13 @@ public sealed class WriteRecoveryTests
     [InlineData("snapshot")]
     [InlineData("error")]
     [InlineData("malformed")]
-    [InlineData("older server")]
+    [InlineData("ZooKeeper")]
     public void Without_proof_a_write_is_unknown_and_none_follows_it(string cause)
     {
         var (calls, _) = Lose(new Delete("/a"));
         var later = _servers.Call(new Delete("/b"));
 
-        var next = cause == "older server" ? _servers.Accept() : Accept();
+        var next = cause == "ZooKeeper" ? _servers.Accept() : Accept();
         if (cause == "snapshot") Answer(next, ResultPage.Unknown);
         if (cause == "error") _servers.Answer(next.Sent[0], new ErrorReply(ZabError.ThrottledOp));
         if (cause == "malformed") _servers.Answer(next.Sent[0], new PieceReply([0, 0], false));

@@ -115,7 +115,6 @@ public sealed class JobPlannerTests
             var now = Three.AddHours(hour);
             record = planners[hour % 2].Plan(record, now, now, "b", 2, Three.AddDays(-1))!;
             Assert.Equal(Done.Last, record.Last);
-            // Workers of 0.4 decide by this alone.
             Assert.All(planners, planner => Assert.True(planner.NextRun(record) > now));
         }
     }

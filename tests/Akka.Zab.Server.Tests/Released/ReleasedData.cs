@@ -19,14 +19,20 @@ internal sealed record ReleasedData(
 {
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
 
+    /// <summary>The commits of all releases. The last one counts even before its data is added.</summary>
+    public static IEnumerable<string> Commits => Directory.GetFiles(Folder, "*.tar.br")
+        .Select(static file => Path.GetFileName(file).Split('-')[0]).Union([Release.LastCommit]).Order();
+
     /// <summary>The archives of data folders, of which every release must have two.</summary>
-    public static TheoryData<string> Folders => new(Release.All.SelectMany(
-        release => new[] { $"{release.Commit}-ensemble.tar.br", $"{release.Commit}-single.tar.br" }));
+    public static TheoryData<string> Folders => new(
+        Commits.SelectMany(static commit => new[] { $"{commit}-ensemble.tar.br", $"{commit}-single.tar.br" }));
+
+    private static string Folder => Path.Combine(AppContext.BaseDirectory, "Released");
 
     /// <summary>Unpacks an archive of this folder.</summary>
     public static async Task ExtractAsync(string archive, string into)
     {
-        await using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Released", archive));
+        await using var file = File.OpenRead(Path.Combine(Folder, archive));
         await using var tar = new BrotliStream(file, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(tar, into, overwriteFiles: true);
     }

@@ -169,7 +169,7 @@ public class HeldConnectionTests : ActorTest
 
     [Theory]
     [InlineData("snapshot")]
-    [InlineData("older leader")]
+    [InlineData("leader without hold")]
     [InlineData("read-only mode")]
     public void A_held_connection_is_closed_if_it_cannot_be_resumed(string cause)
     {
@@ -177,7 +177,7 @@ public class HeldConnectionTests : ActorTest
         Suspend();
         Send(new Ping());
 
-        _replica.Tell(cause == "snapshot" ? new ResetReplica(ZnodeTree.Empty) : new ClientsServed(Serving: cause == "older leader"));
+        _replica.Tell(cause == "snapshot" ? new ResetReplica(ZnodeTree.Empty) : new ClientsServed(Serving: cause == "leader without hold"));
 
         Assert.Equal(DisconnectReason.NotServing, _client.End);
         Assert.Empty(_client.Outputs);
