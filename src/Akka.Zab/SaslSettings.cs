@@ -83,6 +83,10 @@ internal sealed class SaslSettings
             if (password is null == hash is null)
                 throw new ConfigurationException($"{where} must have either a password or a hash.");
             if (password is { Length: 0 }) throw new ConfigurationException($"{where} has an empty password.");
+            if (password is not null && VariableNames.IsIn(password))
+                throw new ConfigurationException(
+                    $"{where} has the name of a variable as its password, which anyone can guess. "
+                    + $"{VariableNames.Advice}.");
             Add(hashes, name, password is null ? Parse(hash!) : DigestMd5.Hash(name, password), where);
 
             string? Value(string key) => items.TryGetValue(key, out var item) ? item.GetString() : null;

@@ -84,7 +84,7 @@ internal sealed record RoundSetup(
             $$"""{ id = {{id}}, address = "{{scheme}}://zab@{{ServerNetwork.AddressOf(id)}}:4051" }"""));
         return $$"""
             akka.zab {
-              secret = "{{(HasSecret ? "the shared secret of this run" : "")}}"
+              {{(HasSecret ? "secret = \"the shared secret of this run\"" : "require-secret = off")}}
               server-id = {{server}}
               members = [{{members}}]
               client-port { host = "{{ServerNetwork.AddressOf(server)}}", port = {{ClientPort}} }

@@ -35,6 +35,8 @@ internal static class ServerSummary
         yield return Line("Akka", plan.HasRemoting
             ? $"{running?.Akka ?? plan.Address}, {(plan.IsEncrypted ? "with TLS" : "not encrypted")}"
             : "no remoting, so no Akka clients");
+        if (plan.HasRemoting && plan.AkkaPort is { RequiresCertificates: true, HasMutualTls: false })
+            yield return Line("Akka clients", "refused: clients need certificates, but Akka.Remote has no mutual TLS");
         yield return Line(
             "ZooKeeper clients",
             settings.ClientPortEnabled ? running?.Clients ?? $"{settings.ClientHost}:{settings.ClientPort}"

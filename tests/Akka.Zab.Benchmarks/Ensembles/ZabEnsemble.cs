@@ -78,6 +78,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
             $$"""
             akka.zab {
               server-id = {{id}}
+              require-secret = off # as in the ZooKeeper that it is compared with
               members = [
             {{members}}]
               client-port { host = "{{Address(id)}}", port = {{Port(id)}} }

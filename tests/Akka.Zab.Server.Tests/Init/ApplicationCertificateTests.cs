@@ -74,8 +74,8 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
     [Theory]
     [InlineData("", "super:,x509:CN=admin")]
     [InlineData("akka.zab.client-port.tls.enabled = off", "super:,x509:CN=admin")]
-    [InlineData("akka.zab.client-port.tls.authorities = OTHER_CA", "")]
-    [InlineData($"{Tcp}.ssl.require-mutual-authentication = off", "")]
+    [InlineData("akka.zab.client-port { enabled = on, tls.authorities = OTHER_CA }", "")]
+    [InlineData($"akka.zab.client-port.enabled = on, {Tcp}.ssl.require-mutual-authentication = off", "")]
     [InlineData($"akka.zab.client-port.tls.enabled = off, {Tcp}.ssl.suppress-validation = on, "
         + $"{Tcp}.ssl.authorities = OTHER_CA", "")]
     public async Task Only_a_certificate_that_is_verified_for_clients_gives_an_identity(string settings, string ids)
@@ -85,6 +85,21 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
         await using var client = await ConnectAsync(Start(Admin));
 
         Assert.Equal(ids, await IdsAsync(client));
+    }
+
+    [Theory]
+    [InlineData("akka.zab.client-port.tls.authorities = OTHER_CA")]
+    [InlineData($"{Tcp}.ssl.require-mutual-authentication = off")]
+    public async Task The_Akka_port_is_no_way_around_the_certificates_of_the_only_client_port(string settings)
+    {
+        await StartServerAsync(settings.Replace("OTHER_CA", $"\"{PathOf("other/ca/ca.pem")}\""));
+
+        var connecting = ConnectAsync(Start(Admin));
+
+        await Task.WhenAny(connecting, _server!.WarnsAsync("the client port requires a certificate"));
+        await _limit.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => connecting);
+        Assert.True(_server.WarnsAsync("the client port requires a certificate").IsCompletedSuccessfully);
     }
 
     [Fact]

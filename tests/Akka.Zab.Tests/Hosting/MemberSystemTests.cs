@@ -27,6 +27,15 @@ public sealed class MemberSystemTests : IDisposable
         """,
         "akka.zab.members says that server 1 is at akka.tcp://zab@127.0.0.1:1, but this actor system is");
 
+    [Fact]
+    public async Task A_member_with_a_peer_on_the_network_and_no_secret_is_refused() => await Refused(
+        """
+        akka.actor.provider = remote
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, public-port = 1 }
+        akka.zab.members = [{ id = 1, address = "127.0.0.1:1" }, { id = 2, address = "zab2.invalid:2" }]
+        """,
+        "akka.zab.secret is empty, and zab2.invalid is not a loopback address");
+
     [Theory, InlineData("akka.actor.serialize-messages"), InlineData("akka.actor.serialize-creators")]
     public async Task A_setting_that_serializes_local_objects_is_refused(string key) =>
         await Refused($"{key} = on, akka.zab.members = []", $"A member cannot run with {key} = on");

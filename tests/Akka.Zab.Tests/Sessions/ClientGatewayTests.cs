@@ -48,6 +48,16 @@ public class ClientGatewayTests : ActorTest
     }
 
     [Fact]
+    public void A_client_of_this_process_needs_no_certificate()
+    {
+        var gateway = Sys.ActorOf(ClientGateway.Props(_registry, 8 << 20, requiresIdentity: true));
+
+        gateway.Tell(new Connect(0, [], 5000, 0), TestActor);
+
+        _registry.ExpectMsg<AttachClient>();
+    }
+
+    [Fact]
     public void A_client_that_stops_is_detached()
     {
         var client = CreateTestProbe();

@@ -9,9 +9,9 @@ namespace Akka.Zab.Server.Cli.Migration;
 internal sealed class MigrationCheckCommand
 {
     private const string Details = """
-        Errors give exit code 1, and prevent an import. They are: an invalid setting, a tree above memory.max-tree,
-        a value or list of children above client-port.max-reply, and a znode whose ACL admits nobody, not even a
-        superuser.
+        Errors give exit code 1, and prevent an import. They are: settings with which no server starts, a tree above
+        memory.max-tree, a value or list of children above client-port.max-reply, and a znode whose ACL admits nobody,
+        not even a superuser.
 
         JSON: source, sources, snapshot, transactions, digestChecked, zxid, znodes, ephemerals, sessions, treeBytes,
         findings (level, topic, text).

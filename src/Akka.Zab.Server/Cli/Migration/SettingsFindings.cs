@@ -33,7 +33,10 @@ internal static class SettingsFindings
             foreach (var finding in PortFindings.Of(before, plan.Settings)) yield return finding;
         }
         var lost = protections.Where(one => plan is not null && !one.IsKept(plan)).DistinctBy(one => one.Loss);
-        foreach (var one in lost) yield return new Finding("protection", one.Warning);
+        // A server that cannot start must be known before ZooKeeper stops.
+        string[] exposures = [.. plan?.Exposures ?? []];
+        foreach (var text in exposures.Union(lost.Select(one => one.Warning)))
+            yield return new Finding("protection", text, IsError: exposures.Contains(text));
         if (lines?.Flag("localSessionsEnabled") ?? plan?.Settings.Sessions.LocalSessions ?? false)
         {
             yield return new Finding(
@@ -63,6 +66,7 @@ internal static class SettingsFindings
             var theirs = GivenSettings.Read(new ServerOptions(zooCfg, Data: null, Sets: [], Log: null, UntilInputEnds: false));
             return theirs.Notes.Concat(
                 from setting in Differences.Of(theirs.Settings)
+                where setting.Name != ServerPlan.RequireSecret
                 where !_placement.Contains(setting.Name) && given.Settings.Find(setting.Name.Split('.')) is null
                 select $"{setting.Location}: this corresponds to {setting.Name} = {setting.Value}, which {file} does not set.");
         }
