@@ -44,6 +44,8 @@ public sealed class AkkaKeysTests : IDisposable
         new($"{Resolver}.static-quorum.quorum-size", "2", "2", More: $"{Resolver}.active-strategy = static-quorum"),
         new($"{Resolver}.active-strategy", "static-quorum", "static-quorum", More: "cluster.seed-nodes = []"),
         new($"{Resolver}.lease-majority.lease-implementation", "unused", "unused"),
+        new($"{Resolver}.active-strategy", "lease-majority", "lease-majority"),
+        new($"{Resolver}.down-all-when-unstable", "no", "off"),
         new($"{Tcp}.transport-class", DotNetty, "DotNetty"),
         new($"{Tcp}.transport-class", DotNetty, "DotNetty", Warns: true, Pfx),
         new($"{Tcp}.transport-class", DotNetty, "DotNetty", Warns: true, Pem),
@@ -85,6 +87,17 @@ public sealed class AkkaKeysTests : IDisposable
     [InlineData("active-strategy = down-all", "active-strategy", $"{Downing} = {Older}")]
     [InlineData("active-strategy = static-quorum", "static-quorum.quorum-size")]
     [InlineData("active-strategy = Lease-Majority, lease-majority.lease-implementation = mine", "mine.lease-class")]
+    [InlineData("down-all-when-unstable = false", $"akka.{Resolver}.down-all-when-unstable")]
+    [InlineData("down-all-when-unstable = 5s, stable-after = 0s", $"akka.{Resolver}.stable-after")]
+    [InlineData("stable-after = off, down-all-when-unstable = true", $"akka.{Resolver}.stable-after")]
+    [InlineData("stable-after = off", $"akka.{Resolver}.stable-after", $"{Downing} = {Older}")]
+    [InlineData("active-strategy = keep-oldest, keep-oldest.down-if-alone = 1", "keep-oldest.down-if-alone")]
+    [InlineData("active-strategy = static-quorum, static-quorum.quorum-size = 0", "static-quorum.quorum-size")]
+    [InlineData("active-strategy = lease-majority, lease-majority.release-after = off", "lease-majority.release-after")]
+    [InlineData(
+        "active-strategy = lease-majority", "akka.zab-lease.heartbeat-timeout", "zab-lease.heartbeat-timeout = 1s")]
+    [InlineData("stable-after = 5s", "akka.cluster.down-removal-margin", "cluster.down-removal-margin = on")]
+    [InlineData("stable-after = 5s", "failure-detector.threshold", "cluster.failure-detector.threshold = off")]
     public void A_resolver_that_would_restart_forever_is_refused(string settings, string named, string more = "") =>
         Assert.Contains(named, FolderOfFiles.Refusal(Write($"{Resolver} {{ {settings} }}\n{more}")));
 

@@ -64,6 +64,15 @@ internal sealed record SectionSetting(Location Location, OrderedDictionary<strin
         static item => item.Value is SectionSetting section ? section.Leaves() : [([], item.Value)],
         static (item, leaf) => ((string[])[item.Key, .. leaf.Path], leaf.Value));
 
+    /// <summary>Returns these settings without the one at a path.</summary>
+    public SectionSetting Without(ReadOnlySpan<string> path)
+    {
+        var items = new OrderedDictionary<string, Setting>(Items, StringComparer.Ordinal);
+        if (path.Length == 1) items.Remove(path[0]);
+        else if (items.GetValueOrDefault(path[0]) is SectionSetting inner) items[path[0]] = inner.Without(path[1..]);
+        return this with { Items = items };
+    }
+
     /// <summary>Merges these settings over others. Sections are merged, and all other values are replaced.</summary>
     public SectionSetting Over(SectionSetting other)
     {
