@@ -15,6 +15,12 @@ internal sealed record ServerCondition
     /// <inheritdoc cref="BackupsFailing"/>
     public const string Moved = "Stored member addresses are not contacted";
 
+    /// <inheritdoc cref="BackupsFailing"/>
+    public const string DataInMemory = "The data folder is in memory";
+
+    /// <summary>The environment variable that accepts such a folder.</summary>
+    public const string InMemorySwitch = "ZAB_DATA_IN_MEMORY";
+
     private const int MaxReasonLength = 400;
 
     /// <summary>Extra time for writing a backup, which matters with a short period.</summary>
@@ -53,6 +59,8 @@ internal sealed record ServerCondition
             + "In an ensemble, then restart one server at a time, and let it catch up. With a single server, stop all "
             + "writers before the backup. Then stop the server, run zab restore FILE --config SETTINGS, and start it.",
         RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
+        DataInMemory => "Stop one server at a time, move its data folder to a disk, and set akka.zab.data-dir, or "
+            + $"dataDir in a zoo.cfg. If the data may be lost, set the environment variable {InMemorySwitch}=on.",
         Moved => "The settings name other addresses, so the data may be a copy of an ensemble that still runs at "
             + "those. A copy needs no action. If servers have moved, run zab members add with the new address of each. "
             + "If a member has not moved, list it in akka.zab.members of all that have, and restart them in turn. "

@@ -18,6 +18,7 @@ internal sealed class LocalHealth(
     private volatile IReadOnlyList<PeerEvent> _events = [];
     private volatile Slowness? _slowness;
     private volatile string? _damagedFiles;
+    private volatile ServerWarning[]? _inMemory;
     private volatile bool _isDiskFull;
     private volatile ServerWarning[] _limits = [];
     private volatile string _formerAddresses = "";
@@ -51,6 +52,7 @@ internal sealed class LocalHealth(
             var journalDisk = DiskSpace.Of(folder);
             _isDiskFull = journalDisk?.Free < Full;
             DataDisk = folder == settings.DataFolder ? journalDisk : DiskSpace.Of(settings.DataFolder);
+            _inMemory ??= DataInMemory.Find(settings) is { } warning ? [warning] : [];
             _damagedFiles = StorageRepair.LastSetAside(settings);
         });
     }
@@ -108,7 +110,7 @@ internal sealed class LocalHealth(
             FormerZooKeeper = MigrationAlarm.Of(system).Text,
             DamagedFiles = _damagedFiles,
             FormerAddresses = _formerAddresses,
-        }.Warnings(Time.GetUtcNow()).Concat(_missing.Warnings).Concat(_limits);
+        }.Warnings(Time.GetUtcNow()).Concat(_missing.Warnings).Concat(_inMemory ?? []).Concat(_limits);
     }
 
     private StorageCondition Storage(PeerStatus peer) => new()
