@@ -25,10 +25,14 @@ public sealed class DeployedZooCfgTests : IDisposable
     [InlineData(Wildcard + "\npublicHostname=second", "akka.tcp://zab@second:2888", "second:2181")]
     [InlineData("server.1=0.0.0.0:2888:3888\nserver.2=0.0.0.0:2889:3889", "akka.tcp://zab@127.0.0.1:2889", "")]
     [InlineData("server.1=[::1]:2888:3888\nserver.2=[::]:2889:3889;[::]:2181", "akka.tcp://zab@[::1]:2889", "[::1]:2181")]
-    [InlineData("server.2=[2001:DB8:0:0:0:0:0:2]:2888:3888;2181", "akka.tcp://zab@[2001:db8::2]:2888", "[2001:db8::2]:2181")]
+    [InlineData(
+        "server.1=a:2888:3888\nserver.2=[2001:DB8:0:0:0:0:0:2]:2888:3888;2181",
+        "akka.tcp://zab@[2001:db8::2]:2888", "[2001:db8::2]:2181")]
     [InlineData("server.1=a:2888:3888;127.0.0.1:12181\nserver.2=b:2888:3888:participant;127.0.0.1:12181", "akka.tcp://zab@b:2888", "")]
     [InlineData("server.01=a:2888:3888\nserver.02=Zoo_2:2888:3888;", "akka.tcp://zab@zoo_2:2888", "")]
-    [InlineData("server.2=a:2888:3888|b:2889:3889;10.0.0.0:2181", "akka.tcp://zab@a:2888", "10.0.0.0:2181")]
+    [InlineData(
+        "server.1=c:2888:3888\nserver.2=a:2888:3888|b:2889:3889;10.0.0.0:2181",
+        "akka.tcp://zab@a:2888", "10.0.0.0:2181")]
     public void Server_lines_give_the_addresses(string lines, string address, string client)
     {
         var plan = RoundTrip(Write(lines));
@@ -172,7 +176,7 @@ public sealed class DeployedZooCfgTests : IDisposable
 
     [Theory]
     [InlineData("Server.1=a:2888:3888", "runs alone", "server.1")]
-    [InlineData("server.1=a:2888:3888\nSERVER_2=b:2888:3888", "is not a member", "server.2")]
+    [InlineData("server.1=127.0.0.1:2888:3888\nSERVER_2=b:2888:3888", "is not a member", "server.2")]
     [InlineData("Group.1=1:2", "quorums", "group.1")]
     [InlineData("Weight.1=2", "quorums", "weight.1")]
     [InlineData("ZooKeeper.maxclientcnxns=5", "has no effect", "maxClientCnxns")]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Akka.Zab.Protocol;
 
@@ -25,9 +26,36 @@ internal sealed record Machine(string Name, IReadOnlyList<(IPAddress Address, IP
         }
     }
 
+    /// <summary>True if the host resolves to an address of this machine.</summary>
+    public static bool CanListenOn(string host)
+    {
+        try
+        {
+            return Array.Exists(Dns.GetHostAddresses(host), CanBind);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
     public bool Has(string host) => IPAddress.TryParse(host, out var address)
         ? IPAddress.IsLoopback(address) || Addresses.Any(own => own.Address.Equals(address))
         : host == "localhost" || host.Split('.')[0].Equals(Name.Split('.')[0], StringComparison.OrdinalIgnoreCase);
+
+    private static bool CanBind(IPAddress address)
+    {
+        try
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
 }
 
 /// <summary>

@@ -36,6 +36,14 @@ internal sealed class ZooKeeperServers(IReadOnlyList<ZooKeeperLine> lines, Conve
 
         var inFile = AddOwnId(identity.AssumesFirst, first.Location);
         var id = identity.Id ?? inFile;
+        if (!identity.HasHostname && _servers.TryGetValue(id, out var only) && IsStandaloneWithoutAddress(only.Member))
+        {
+            settings.Note(
+                only.Line,
+                $"names {only.Member.Host}, which is not an address of this machine. As in ZooKeeper, the server runs "
+                    + "standalone, and does not open that port; Akka clients cannot connect");
+            return only.Line;
+        }
         var hosts = Hosts(id, identity.PublicHost ?? lines.Get("publicHostname")?.Value);
         var text = string.Join('\n', votes.Concat(_servers.Select(
             server => $"server.{server.Key}={EnsembleText.Spec(server.Value.Member with { Host = hosts[server.Key], Client = "" })}")));
@@ -52,6 +60,11 @@ internal sealed class ZooKeeperServers(IReadOnlyList<ZooKeeperLine> lines, Conve
         }
         return own.Line;
     }
+
+    /// <summary>ZooKeeper never uses the address of a standalone server, so it may be stale or behind NAT.</summary>
+    private bool IsStandaloneWithoutAddress(Member own) =>
+        _servers.Count == 1 && lines.Flag("standaloneEnabled") != false && lines.Flag("reconfigEnabled") != true
+        && lines.Flag("quorumListenOnAllIPs") != true && !IsWildcard(own.Host) && !Machine.CanListenOn(own.Host);
 
     private Member Parse(ZooKeeperLine line)
     {
@@ -175,4 +188,6 @@ internal sealed class ZooKeeperServers(IReadOnlyList<ZooKeeperLine> lines, Conve
 /// <param name="Id">Its id; null for the one in the file myid.</param>
 /// <param name="PublicHost">The name by which the other servers know it; null if it is not set.</param>
 /// <param name="AssumesFirst">True to take the first server if there is no file myid.</param>
-internal readonly record struct ServerIdentity(int? Id = null, string? PublicHost = null, bool AssumesFirst = false);
+/// <param name="HasHostname">True if the host that Akka.Remote listens on is set.</param>
+internal readonly record struct ServerIdentity(
+    int? Id = null, string? PublicHost = null, bool AssumesFirst = false, bool HasHostname = false);
