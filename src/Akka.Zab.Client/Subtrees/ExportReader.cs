@@ -70,17 +70,21 @@ internal static class ExportReader
         }
     }
 
-    /// <summary>Detects the encoding by its byte-order mark, or by the zeros of a first ASCII character; null for UTF-8.</summary>
-    private static Encoding? EncodingOf(byte[] head) => head switch
+    /// <summary>Returns the encoding that the byte-order mark names; null for UTF-8.</summary>
+    private static Encoding? EncodingOf(byte[] head)
     {
-        [0xFF, 0xFE, 0, 0] or [_, 0, 0, 0] => new UTF32Encoding(false, false, true),
-        [0, 0, _, _] => new UTF32Encoding(true, false, true),
-        [0xFF, 0xFE, ..] or [_, 0, ..] => new UnicodeEncoding(false, false, true),
-        [0xFE, 0xFF, ..] or [0, ..] => new UnicodeEncoding(true, false, true),
-        [(byte)'Z', (byte)'a', (byte)'b', _] =>
-            throw new InvalidDataException("The file looks like a backup, not an export. Convert it with \"zab export PATH --from FILE\"."),
-        _ => null,
-    };
+        using var reader = new StreamReader(new MemoryStream(head));
+        var text = reader.ReadToEnd();
+        if (text.StartsWith("Zab", StringComparison.Ordinal))
+        {
+            throw new InvalidDataException(
+                "The file looks like a backup, not an export. Convert it with \"zab export PATH --from FILE\".");
+        }
+        if (text.Contains('\0'))
+            throw new InvalidDataException("The file is binary, or UTF-16 without a byte-order mark. Use UTF-8.");
+        return reader.CurrentEncoding is UTF8Encoding ? null : Encoding.GetEncoding(
+            reader.CurrentEncoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+    }
 
     private static string Validate(FileJson? file)
     {

@@ -127,6 +127,7 @@ internal static class MembersCommand
             var text = string.Join('\n', TextFile.Read(name).ReplaceLineEndings("\n").Split('\n')
                 .Select(static line => line.TrimStart() is ['#' or '!', ..] ? "" : line));
             if (string.IsNullOrWhiteSpace(text)) throw new RefusedException($"{name} names no server.");
+            if (TextFile.IsUndecodable(text)) throw new RefusedException($"{name} {TextFile.NotUtf8}");
             return async client => PrintAndWarn(await SetAsync(client, name, text, Version(parsed.GetValue(version))));
         });
     }

@@ -9,10 +9,10 @@ public class InputTests
     [InlineData("missing-quote.conf", "line 64", "a quotation mark is missing")]
     [InlineData("missing-bracket.conf", "line 1", "a \"]\" is missing")]
     [InlineData("no-akka.conf", "line 1", "akka.zab")]
-    [InlineData("empty.conf", "is empty")]
+    [InlineData("empty.conf", "has no settings")]
     [InlineData("single-quotes.conf", "line 1", "single quotation marks")]
-    [InlineData("cp1252.conf", "line 1", "not UTF-8", "0xFC")]
-    [InlineData("appsettings.json", "a .NET application", "akka.zab")]
+    [InlineData("cp1252.conf", "line 1", "not valid UTF-8")]
+    [InlineData("appsettings.json", "none for akka.zab")]
     public void An_invalid_file_is_refused_with_its_cause(string file, params string[] parts)
     {
         var refusal = FolderOfFiles.Refusal(Input(file));

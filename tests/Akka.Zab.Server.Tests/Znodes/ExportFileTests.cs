@@ -52,7 +52,7 @@ public sealed class ExportFileTests
     [InlineData("utf-32")]
     public async Task A_file_is_read_in_any_Unicode_encoding_and_saved_unchanged(string name)
     {
-        foreach (var mark in new[] { "", "\uFEFF" })
+        foreach (var mark in name == "utf-8" ? ["", "\uFEFF"] : new[] { "\uFEFF" })
         {
             var export = await LoadAsync(Encoding.GetEncoding(name).GetBytes(mark + Version1.ReplaceLineEndings("\r\n")));
 
@@ -101,6 +101,7 @@ public sealed class ExportFileTests
         Assert.Contains("empty", await RefusalAsync([]));
         Assert.Contains("Invalid JSON", await RefusalAsync(Encoding.UTF8.GetBytes(Version1[..^8])));
         Assert.Contains("not valid UTF-8", await RefusalAsync(Encoding.Latin1.GetBytes(Version1)));
+        Assert.Contains("without a byte-order mark", await RefusalAsync(Encoding.Unicode.GetBytes(Version1)));
     }
 
     private static Task<SubtreeExport> LoadAsync(byte[] file) => SubtreeExport.LoadAsync(new MemoryStream(file));

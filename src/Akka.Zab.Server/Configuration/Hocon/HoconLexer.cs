@@ -117,6 +117,7 @@ internal sealed class HoconLexer(string text, string source)
 
     private Token Make(TokenKind kind, string value, int length)
     {
+        if (TextFile.IsUndecodable(text.AsSpan(_at, length))) throw Error(_at, $"this text {TextFile.NotUtf8}");
         var token = new Token(kind, value, Here(_at), _indent);
         _at += length;
         return token;

@@ -7,6 +7,18 @@ internal sealed record ZooKeeperLine(string Key, string Value, Location Location
 {
     /// <summary>False if the line has a prefix, capitalization or white space that ZooKeeper does not accept.</summary>
     public bool IsExact { get; init; } = true;
+
+    /// <summary>The error if the value cannot be what its author meant; null if it can.</summary>
+    public string? Fault => Value switch
+    {
+        _ when TextFile.IsUndecodable(Value) => $"the value of {Key} {TextFile.NotUtf8}",
+        // ZooKeeper would treat quotation marks and trailing comments as part of the value.
+        ['"', .., '"'] or ['\'', .., '\''] =>
+            $"remove the quotation marks around the value of {Key}: zoo.cfg has none.",
+        _ when Value.Contains(" #", StringComparison.Ordinal) && !Secrets.IsNamedIn(Key) =>
+            $"a comment needs a line of its own: move the one after {Key}.",
+        _ => null,
+    };
 }
 
 /// <summary>Looks up the lines of a zoo.cfg.</summary>

@@ -26,7 +26,7 @@ internal sealed record ZooKeeperStore(ZooKeeperLine File, ZooKeeperLine? Passwor
         if (lines.Get($"{store}.passwordPath") is not { } path) return new ZooKeeperStore(file, lines.Get($"{store}.password"));
         try
         {
-            return new ZooKeeperStore(file, path with { Value = TextFile.Read(path.Value).TrimEnd('\r', '\n') });
+            return new ZooKeeperStore(file, path with { Value = TextFile.ReadValue(path.Value) });
         }
         catch (RefusedException e)
         {
