@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
@@ -69,6 +70,21 @@ public sealed class WriteAheadLogTests : IDisposable
             log.AsSpan(sector, Math.Min(512, log.Length - sector)).Clear();
             Assert.Null(Check(log));
         }
+    }
+
+    /// <summary>The headers of these frames begin 8 and 16 bytes before the end of a sector.</summary>
+    [Theory]
+    [InlineData(41), InlineData(62)]
+    public void A_header_with_an_old_commit_mark_in_a_sector_that_was_not_written_is_no_damage(int frame)
+    {
+        var header = HeaderBytes + (frame * FrameBytes);
+        Run("PRAGMA wal_checkpoint(TRUNCATE)");
+        Run("INSERT INTO t VALUES (randomblob(400000))");
+        var log = ReadLog();
+
+        BinaryPrimitives.WriteUInt32BigEndian(log.AsSpan(header + 4), 7);
+
+        Assert.Null(Check(log));
     }
 
     [Fact]
