@@ -26,6 +26,12 @@ public class MembershipStateTests
             (MembershipAction)action,
             new MembershipState((NodeState)node, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
 
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public void A_restart_that_has_waited_for_a_quorum_does_not_wait_for_a_spare_server(bool leads) => Assert.Equal(
+        MembershipAction.Restart,
+        new MembershipState(NodeState.Removed, true, leads, false, TimeSpan.Zero) { IsRestartOverdue = true }.Next);
+
     /// <summary>Server 1 asks, and server 3 leads. Each digit is a server.</summary>
     [Theory]
     [InlineData("23", "3", null, Finding.None)]

@@ -30,8 +30,9 @@ public class RemovedServersTests
             await application.WaitForNodesAsync([servers.Address(1), servers.Address(2), servers.Address(3)]);
 
         await servers.KillAsync(1, 2);
-        await servers[3].LineAsync("restarts");
+        Assert.Contains("once it reaches a quorum", await servers[3].LineAsync("has removed this server"));
         servers.Start(2);
+        await servers[3].LineAsync("restarts with a new actor system");
         await servers.ServeAsync(2, 3);
         await using var next = await Application.JoinAsync(servers.Address(2));
         await next.WaitForNodesAsync([servers.Address(2), servers.Address(3)]);

@@ -27,7 +27,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     private TimeSpan _since = Now;
     private TimeSpan _nextRestartCheck;
     private TimeSpan? _joinedAt, _lostApplicationAt;
-    private bool _mustReplaceNodes, _hasWarnedOfLoss;
+    private bool _mustReplaceNodes, _hasWarnedOfLoss, _isRestartOverdue;
     private Address[] _servers = [];
     private ImmutableArray<Address> _seeds = [];
 
@@ -44,6 +44,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         Receive<ApplicationsActor.Seeds>(JoinCluster);
         Receive<ReplaceSilentNodes>(_ => OnReplaceSilentNodes());
         Receive<RestartChecked>(OnRestartChecked);
+        Receive<QuorumProbed>(OnQuorumProbed);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -89,7 +90,10 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         var role = (status.Serving, leads, leads && node == NodeState.Removed && _servers.Length > 0);
         if (role != _role) (_role, _since) = (role, Now);
         var allSynced = status.SyncedFollowers + status.SyncedObservers + 1 >= status.Ensemble.Members.Count;
-        var state = new MembershipState(node, _role.Serves, _role.Leads, allSynced, Now - _since);
+        var state = new MembershipState(node, _role.Serves, _role.Leads, allSynced, Now - _since)
+        {
+            IsRestartOverdue = _isRestartOverdue,
+        };
         switch (state.Next)
         {
             case MembershipAction.None when node == NodeState.Joined:
@@ -102,7 +106,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
                 _applications.Tell(new ApplicationsActor.FindSeeds(_plan.Bootstraps));
                 break;
             case MembershipAction.Restart:
-                Restart();
+                ProbeQuorumAsync(Context.System, status).PipeTo(Self, failure: _ => new QuorumProbed(false));
                 break;
             case MembershipAction.RollingRestart when Now >= _nextRestartCheck:
                 _nextRestartCheck = TimeSpan.MaxValue;
@@ -122,6 +126,19 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         _server.HealthProbe.Tell(new HealthProbeActor.Stay());
         // Two servers that check at the same time each find the other unavailable, so retries have jitter.
         _nextRestartCheck = Now + (Random.Shared.NextDouble() * 2 * _fastInterval);
+    }
+
+    private void OnQuorumProbed(QuorumProbed probed)
+    {
+        if (probed.IsReached)
+        {
+            Restart();
+        }
+        else if (!_isRestartOverdue)
+        {
+            _isRestartOverdue = true;
+            _log.Info("The Akka cluster has removed this server; it joins again once it reaches a quorum");
+        }
     }
 
     private void OnReplaceSilentNodes()
@@ -220,6 +237,12 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         return new RestartChecked(quorum.IsReachedBy(serving));
     }
 
+    private async Task<QuorumProbed> ProbeQuorumAsync(ActorSystem system, PeerStatus status)
+    {
+        var answers = await HealthProbeActor.AskAsync(system, Others(status), node: 0, _fastInterval);
+        return new QuorumProbed(status.Ensemble.Quorum.IsReachedBy(new ServerSet([status.ServerId, .. answers.Keys])));
+    }
+
     private static ServerSet Matching(Dictionary<int, HealthReport> servers, Func<HealthReport, bool> predicate) =>
         new([.. servers.Where(server => predicate(server.Value)).Select(server => server.Key)]);
 
@@ -237,6 +260,9 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
 
     /// <summary>Triggers the next check.</summary>
     private sealed record Tick;
+
+    /// <summary>Reports whether the servers that answer are a quorum with this one.</summary>
+    private sealed record QuorumProbed(bool IsReached);
 
     /// <summary>Reports whether this server may restart now.</summary>
     private sealed record RestartChecked(bool IsSafe);

@@ -28,7 +28,10 @@ internal enum MembershipAction
     /// <summary>Restart the actor system once the ensemble has a quorum without this server.</summary>
     RollingRestart,
 
-    /// <summary>Restart the actor system now, because the server is not serving anyway.</summary>
+    /// <summary>
+    /// Restart the actor system once this server reaches a quorum. An earlier restart would find no cluster to join,
+    /// and would only disconnect the read-only clients and the console.
+    /// </summary>
     Restart,
 }
 
@@ -51,12 +54,19 @@ internal readonly record struct MembershipState(
     /// </summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// True if a <see cref="MembershipAction.Restart"/> has waited for a quorum. That quorum may need this server, and
+    /// a rolling restart would then wait until yet another server has returned.
+    /// </summary>
+    public bool IsRestartOverdue { get; init; }
+
     /// <summary>The action to take.</summary>
     public MembershipAction Next => this switch
     {
         { Node: NodeState.Joined } => MembershipAction.None,
         { Node: NodeState.NotJoined, Leads: true } when AllMembersSynced || Since >= GracePeriod => MembershipAction.Bootstrap,
         { Node: NodeState.NotJoined } => MembershipAction.Join,
+        { IsRestartOverdue: true } => MembershipAction.Restart,
         { Serves: true, Leads: false } => MembershipAction.RollingRestart,
         _ when Since < GracePeriod => MembershipAction.None,
         { Serves: true } => MembershipAction.RollingRestart,
