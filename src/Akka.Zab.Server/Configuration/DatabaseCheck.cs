@@ -15,7 +15,7 @@ internal static class DatabaseCheck
         StoreSettings[] stores = [plan.Settings.Journal, plan.Settings.Snapshots];
         var checks = stores.Where(static store => store.ConnectionString.Length > 0)
             .DistinctBy(static store => store.ConnectionString).Select(store => FindAsync(plan, store));
-        return (await Task.WhenAll(checks)).OfType<string>().Select(plan.Given.WithLocation);
+        return (await Task.WhenAll(checks)).OfType<string>().Distinct().Select(plan.Given.WithLocation);
     }
 
     private static async Task<string?> FindAsync(ServerPlan plan, StoreSettings store)
@@ -48,6 +48,8 @@ internal static class DatabaseCheck
     private static string? CheckPostgres(ServerPlan plan, StoreSettings store)
     {
         PostgresDatabase.Verify(store);
+        if (store == plan.Settings.Journal || !plan.Settings.Journal.IsPostgres)
+            ForeignRows.Predict(plan.Settings, plan.Config.WithFallback(ZabSettings.Reference));
         return store == plan.Settings.Journal ? FindSharing(plan) : null;
     }
 

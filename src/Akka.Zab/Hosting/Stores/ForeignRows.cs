@@ -1,0 +1,47 @@
+using Akka.Configuration;
+using Akka.Zab.History;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Finds, without the plug-ins and without a write, rows in PostgreSQL that a start must leave alone.</summary>
+internal static class ForeignRows
+{
+    /// <summary>Refuses snapshots that were written with another journal, if this server has no journal file yet.</summary>
+    /// <param name="settings">The member.</param>
+    /// <param name="config">The configuration of its actor system, with the defaults.</param>
+    /// <exception cref="ConfigurationException">There are some, or the database cannot be used.</exception>
+    public static void RefuseWithoutJournalFile(ZabSettings settings, Config config)
+    {
+        // A folder whose damaged journal was moved aside still has its mark.
+        if (settings.Snapshots.IsPostgres && DatabaseFiles.JournalOf(settings) is { } file && !File.Exists(file)
+            && !File.Exists(MarkOf(settings)))
+        {
+            RefuseMismatch(settings, config, journalHasRows: false, journalIsNamed: false);
+        }
+    }
+
+    /// <summary>Predicts the refusals of a start that do not depend on the ensemble's name.</summary>
+    /// <inheritdoc cref="RefuseWithoutJournalFile"/>
+    public static void Predict(ZabSettings settings, Config config)
+    {
+        foreach (var store in new[] { settings.Journal, settings.Snapshots }.Where(static store => store.IsPostgres))
+            new PostgresTables(settings, store, config).Verify();
+        RefuseWithoutJournalFile(settings, config);
+        if (settings is { Journal.IsPostgres: true, Snapshots.IsPostgres: true }
+            && HighWaterMark.Read(MarkOf(settings), settings.ServerId) is null or { Row: 0 })
+        {
+            var (journal, id) = (new PostgresTables(settings, settings.Journal, config), settings.History.PersistenceId);
+            RefuseMismatch(settings, config, journal.HasRows(id), journal.HasRows(RowOwner.PersistenceIdOf(id)));
+        }
+    }
+
+    private static string MarkOf(ZabSettings settings) => Path.Combine(settings.DataFolder, DataFolder.MarkName);
+
+    private static void RefuseMismatch(ZabSettings settings, Config config, bool journalHasRows, bool journalIsNamed)
+    {
+        var server = settings.History.PersistenceId;
+        var areNamed = new PostgresTables(settings, settings.Snapshots, config).HasRows(RowOwner.PersistenceIdOf(server));
+        if (RowOwner.FindMismatch(server, journalHasRows, journalIsNamed, areNamed) is { } mismatch)
+            throw new ConfigurationException(mismatch);
+    }
+}
