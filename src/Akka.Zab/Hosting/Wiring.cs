@@ -47,6 +47,7 @@ internal static class Wiring
             DataFolder = settings.DataFolder,
             IsOnlyWriter = settings.History.IsOnlyWriter,
             Frame = frame,
+            FindMissingDatabase = MissingFiles.WatchDatabases(settings),
             Metrics = metrics ?? MemberMetrics.None,
             OnVote = onVote,
             Random = new SecureRandom(),

@@ -103,6 +103,9 @@ internal sealed class PeerContext
     /// <inheritdoc cref="History.HistorySettings.IsOnlyWriter"/>
     public Func<bool>? IsOnlyWriter { get; init; }
 
+    /// <summary>Describes a database that was deleted or replaced since it was opened; returns null if none was.</summary>
+    public Func<string?>? FindMissingDatabase { get; init; }
+
     /// <summary>For the ids of links.</summary>
     public required Random Random { get; init; }
 }

@@ -65,11 +65,11 @@ public sealed class MaintenanceTests : IDisposable
         var data = Path.Combine(_files.Folder, "data");
         await using var server = await AdminServer.StartAsync($"akka.zab.data-dir = \"{data}\"");
         await using var client = await ZabClient.ConnectAsync(server.Clients);
+        await client.CreateAsync("/saved", []);
 
         Directory.Move(data, $"{data}-gone");
         Directory.Delete($"{data}-gone", recursive: true);
 
-        await client.CreateAsync("/saved", []);
         var status = await UntilAsync(ServerCondition.DataDeleted, "status", "--servers", server.Clients);
         Assert.Contains("zab backup", status);
         await SucceedsAsync("backup", Backup, "--servers", server.Clients);

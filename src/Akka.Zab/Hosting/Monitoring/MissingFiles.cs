@@ -7,11 +7,7 @@ namespace Akka.Zab.Hosting;
 /// <summary>Finds files that were deleted or replaced under a running server, which keeps the open ones.</summary>
 internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
 {
-    private readonly WatchedFile[] _databases =
-    [
-        .. new[] { DatabaseFiles.JournalOf(settings), DatabaseFiles.SnapshotsOf(settings) }.OfType<string>()
-            .Where(File.Exists).Select(static file => new WatchedFile(file, FileIdentity.FromKernel(file))),
-    ];
+    private readonly WatchedFile[] _databases = DatabasesOf(settings);
 
     private readonly WatchedFile[] _runtime = [.. RuntimeManifests.Select(static file => new WatchedFile(file, null))];
 
@@ -25,6 +21,13 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
     /// <summary>What the last check has found.</summary>
     public IReadOnlyList<ServerWarning> Warnings => _warnings;
 
+    /// <summary>Returns a function for <see cref="PeerContext.FindMissingDatabase"/>. One caller at a time.</summary>
+    public static Func<string?> WatchDatabases(ZabSettings settings)
+    {
+        var databases = DatabasesOf(settings);
+        return () => databases.Select(static file => file.Check()).FirstOrDefault(static loss => loss is not null);
+    }
+
     /// <summary>Looks for the files, and logs each new warning. One caller at a time.</summary>
     public void Check()
     {
@@ -37,6 +40,12 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
             log.Warning("{0}. {1}", warning.Title, warning.Detail);
         _warnings = found;
     }
+
+    private static WatchedFile[] DatabasesOf(ZabSettings settings) =>
+    [
+        .. new[] { DatabaseFiles.JournalOf(settings), DatabaseFiles.SnapshotsOf(settings) }.OfType<string>()
+            .Where(File.Exists).Select(static file => new WatchedFile(file, FileIdentity.FromKernel(file))),
+    ];
 
     private static IEnumerable<ServerWarning> Find(WatchedFile[] files, string title, bool isUrgent) =>
         Array.ConvertAll(files, static file => file.Check()).OfType<string>().Take(1)
