@@ -12,6 +12,9 @@ namespace Akka.Zab.Server.Tests;
 [Trait("Tier", "System")]
 public sealed class BackupCommandTests : IDisposable
 {
+    // A damaged backup is still a backup.
+    private const string OldBackup = "ZabTree, truncated";
+
     private static readonly ZabClientOptions _options = new() { ConnectTimeout = Hang.Limit };
 
     private readonly TestFolder _folder = new();
@@ -20,7 +23,7 @@ public sealed class BackupCommandTests : IDisposable
     public BackupCommandTests()
     {
         Directory.CreateDirectory(Backups);
-        File.WriteAllText(Target, "old");
+        File.WriteAllText(Target, OldBackup);
     }
 
     private string Backups => Path.Combine(_folder, "backups");
@@ -243,7 +246,7 @@ public sealed class BackupCommandTests : IDisposable
     private void AssertUnchanged()
     {
         Assert.Equal([Target], Directory.GetFileSystemEntries(Backups));
-        Assert.Equal("old", File.ReadAllText(Target));
+        Assert.Equal(OldBackup, File.ReadAllText(Target));
     }
 
     private string[] Line(string command, string data)

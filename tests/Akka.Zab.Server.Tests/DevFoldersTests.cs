@@ -38,6 +38,15 @@ public sealed class DevFoldersTests : IDisposable
     }
 
     [Fact]
+    public async Task Settings_that_somebody_else_has_written_are_not_replaced()
+    {
+        var kept = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "1")).FullName, "zab.conf");
+        File.WriteAllText(kept, "kept");
+        await RefusedAsync($"zab: {kept} exists, and is not a file of zab dev.");
+        Assert.Equal("kept", File.ReadAllText(kept));
+    }
+
+    [Fact]
     public void The_folder_of_a_server_that_exited_is_cleared_except_for_its_lock_file()
     {
         Directory.CreateDirectory(Path.Combine(_folder, "deeper", "still"));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -48,6 +49,7 @@ internal static class CheckCommand
         if (check.Plan is not null && ClientAddressCheck.Find(check.Plan.Settings) is { } published)
             Console.WriteLine($"warning: {published}");
         foreach (var problem in check.Problems) Console.Error.WriteLine($"zab: {problem}");
+        if (check.Plan?.Settings.Log.File is { Length: > 0 } log) OutputFile.VerifyLog(log, options.ConfigFile);
         return check.Problems.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
     }
 }

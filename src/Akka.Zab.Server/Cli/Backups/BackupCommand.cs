@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Host;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Backups;
@@ -25,7 +26,8 @@ internal static class BackupCommand
         var session = new EnsembleSession();
         var file = new Argument<string>("FILE")
         {
-            Description = "File to write. An existing one is replaced only by a complete, verified backup.",
+            Description = "File to write. An existing one must be empty or a backup, and is replaced only by a "
+                + "complete, verified backup.",
         };
         var json = JsonOutput.Option();
         var command = new DetailedCommand(
@@ -48,6 +50,7 @@ internal static class BackupCommand
         try
         {
             using var target = new BackupTarget(path);
+            OutputFile.VerifyBackup(path);
             await session.RunAsync(
                 parsed, client => DownloadAsync(client, target.Temporary, stop.Token), stop.Token,
                 Timeout.InfiniteTimeSpan);

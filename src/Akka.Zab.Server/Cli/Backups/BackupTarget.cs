@@ -40,16 +40,7 @@ internal sealed class BackupTarget : IDisposable
     {
         if (new FileInfo(_path) is not { Exists: true, Length: > 0 }) return null;
         long? existing;
-        try
-        {
-            using var file = File.OpenRead(_path);
-            existing = SnapshotFile.PeekZxid(file);
-        }
-        catch (UnauthorizedAccessException)
-        {
-            // Replacing a file needs no permission to read it.
-            return null;
-        }
+        using (var file = File.OpenRead(_path)) existing = SnapshotFile.PeekZxid(file);
         if (existing is not { } later || later <= zxid) return null;
         var kept = $"{_path}.{Zxid.Text(later)}";
         // A backup that was kept earlier can be of another history with the same zxid.

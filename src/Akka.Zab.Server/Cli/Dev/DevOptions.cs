@@ -17,6 +17,9 @@ internal sealed record DevOptions(
     /// <summary>All on loopback.</summary>
     public const string Host = "127.0.0.1";
 
+    /// <summary>The first line of the settings, by which the command knows a file as its own.</summary>
+    public const string Header = "# Written by \"zab dev\" at every start.";
+
     public IEnumerable<int> Ids => Enumerable.Range(1, Servers);
 
     public string ClientAddress(int id) => $"{Host}:{ClientPort + id - 1}";
@@ -37,7 +40,7 @@ internal sealed record DevOptions(
                 { id = {{member}}, address = "{{RemoteAddress(member)}}" }
             """));
         return $$"""
-            # Written by "zab dev" at every start.
+            {{Header}}
             akka.zab {
               server-id = {{id}}
               members = [{{members}}

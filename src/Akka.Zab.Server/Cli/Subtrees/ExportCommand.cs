@@ -4,7 +4,7 @@ using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Output;
-using Akka.Zab.Tree;
+using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
 
@@ -12,8 +12,8 @@ namespace Akka.Zab.Server.Cli.Subtrees;
 internal static class ExportCommand
 {
     private const string Details = """
-        It needs READ permission on every znode, and ADMIN on those with a digest ACL. An existing file is replaced
-        only by a complete export. With --output, --json applies to the summary.
+        It needs READ permission on every znode, and ADMIN on those with a digest ACL. An existing file must be
+        empty or an export, and is replaced only by a complete export. With --output, --json applies to the summary.
 
         A large subtree is kept in TMPDIR. With --from, the whole backup is loaded into memory.
         """;
@@ -116,7 +116,7 @@ internal static class ExportCommand
         try
         {
             using var target = new BackupTarget(file, "export.json");
-            if (IsBackup(file)) throw new RefusedException($"{file} is a backup, and --output would replace it. Choose another file.");
+            OutputFile.VerifyExport(file);
             await write(target);
         }
         catch (OperationCanceledException)
@@ -127,14 +127,5 @@ internal static class ExportCommand
         {
             throw new RefusedException($"{file} cannot be written: {e.Message}");
         }
-    }
-
-    private static bool IsBackup(string file)
-    {
-        // A named pipe has no length, and opening it would block.
-        if (new FileInfo(RealPath.Of(file)) is not { Exists: true, Length: > 0 }) return false;
-        using var stream = File.OpenRead(file);
-        Span<byte> head = stackalloc byte[SnapshotFile.Magic.Length];
-        return head[..stream.Read(head)].SequenceEqual(SnapshotFile.Magic);
     }
 }
