@@ -103,7 +103,7 @@ internal sealed class PeerContext
     /// <inheritdoc cref="History.HistorySettings.IsOnlyWriter"/>
     public Func<bool>? IsOnlyWriter { get; init; }
 
-    /// <summary>Describes a database that was deleted or replaced since it was opened; returns null if none was.</summary>
+    /// <summary>Describes a database that was deleted or replaced since it was opened; else returns null.</summary>
     public Func<string?>? FindMissingDatabase { get; init; }
 
     /// <summary>For the ids of links.</summary>

@@ -31,15 +31,17 @@ public sealed class OutputFileTests : IDisposable
 
     [Fact]
     public void An_export_in_UTF_16_is_an_export() => Assert.Equal(
-        "export", WritersOf(_files.Write("file", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Export)])));
+        "export",
+        WritersOf(_files.Write("file", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Export)])));
 
     [Fact]
     public void A_servers_files_are_refused_although_they_are_empty_or_backups()
     {
         string[] own = ["data/high-water-mark", "data/lock", "data/journal.db", "data/journal.db-wal"];
         var scheduled = _files.Write(ArchiveFile.NameOfBase(1, DateTimeOffset.UnixEpoch), Backup);
+        var missing = _files.PathOf("data/journal.db-shm");
 
-        string[] files = [.. own.Select(name => _files.Write(name, "")), _files.PathOf("data/journal.db-shm"), scheduled];
+        string[] files = [.. own.Select(name => _files.Write(name, "")), missing, scheduled];
 
         Assert.All(files, file => Assert.Empty(WritersOf(file)));
         Assert.Equal("backup export log", WritersOf(_files.PathOf("data/nightly")));

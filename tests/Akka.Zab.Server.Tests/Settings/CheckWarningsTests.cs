@@ -95,6 +95,25 @@ public sealed class CheckWarningsTests : IDisposable
         Assert.Equal([file], Directory.GetFileSystemEntries(_files.Folder));
     }
 
+    [ToolFact]
+    [Trait("Tier", "System")]
+    public async Task Snapshots_of_another_journal_are_a_warning()
+    {
+        if (PostgresServer.Programs is null) throw new MissingException("PostgreSQL is not installed.");
+        using var database = PostgresServer.Start();
+        var settings = $"""
+            akka.zab.snapshots.provider-name = PostgreSQL
+            akka.zab.snapshots.connection-string = "{database.ConnectionString("postgres")}"
+            """;
+        string[] check = ["check", _files.Write("zab.conf", settings), "--data", _files.PathOf("data")];
+        Assert.DoesNotContain("another journal", (await InProcessCommand.RunAsync(check)).Output);
+
+        await using (var production = await Port.InProcessServer.StartAsync(1, [], settings))
+            await production.ServingAsync();
+
+        Assert.Contains("belong to another journal", (await InProcessCommand.RunAsync(check)).Output);
+    }
+
     [Fact]
     public void The_rest_of_a_password_after_a_semicolon_is_not_shown() =>
         Assert.Equal("host=db", Secrets.Shown("Host=db;Password=a;geheim;Database=zab"));

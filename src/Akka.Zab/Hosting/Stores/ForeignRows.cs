@@ -3,10 +3,10 @@ using Akka.Zab.History;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>Finds, without the plug-ins and without a write, rows in PostgreSQL that a start must leave alone.</summary>
+/// <summary>Finds rows in PostgreSQL that a start must leave alone. Uses no plug-in, and writes nothing.</summary>
 internal static class ForeignRows
 {
-    /// <summary>Refuses snapshots that were written with another journal, if this server has no journal file yet.</summary>
+    /// <summary>Refuses the snapshots of another journal, if this server has no journal file yet.</summary>
     /// <param name="settings">The member.</param>
     /// <param name="config">The configuration of its actor system, with the defaults.</param>
     /// <exception cref="ConfigurationException">There are some, or the database cannot be used.</exception>
@@ -30,7 +30,8 @@ internal static class ForeignRows
         if (settings is { Journal.IsPostgres: true, Snapshots.IsPostgres: true }
             && HighWaterMark.Read(MarkOf(settings), settings.ServerId) is null or { Row: 0 })
         {
-            var (journal, id) = (new PostgresTables(settings, settings.Journal, config), settings.History.PersistenceId);
+            var journal = new PostgresTables(settings, settings.Journal, config);
+            var id = settings.History.PersistenceId;
             RefuseMismatch(settings, config, journal.HasRows(id), journal.HasRows(RowOwner.PersistenceIdOf(id)));
         }
     }
@@ -40,7 +41,8 @@ internal static class ForeignRows
     private static void RefuseMismatch(ZabSettings settings, Config config, bool journalHasRows, bool journalIsNamed)
     {
         var server = settings.History.PersistenceId;
-        var areNamed = new PostgresTables(settings, settings.Snapshots, config).HasRows(RowOwner.PersistenceIdOf(server));
+        var snapshots = new PostgresTables(settings, settings.Snapshots, config);
+        var areNamed = snapshots.HasRows(RowOwner.PersistenceIdOf(server));
         if (RowOwner.FindMismatch(server, journalHasRows, journalIsNamed, areNamed) is { } mismatch)
             throw new ConfigurationException(mismatch);
     }
