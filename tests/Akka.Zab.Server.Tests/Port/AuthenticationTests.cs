@@ -3,8 +3,10 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Hosting;
 using Akka.Remote;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
 
@@ -99,6 +101,18 @@ public sealed class AuthenticationTests : IAsyncLifetime
         there.Tell("anybody may read this");
 
         Assert.Equal("anybody may read this", await inbox.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit));
+    }
+
+    [Fact]
+    public async Task The_port_of_an_embedded_member_requires_the_secret_that_it_got_in_code()
+    {
+        using var folder = new TestFolder();
+
+        await using var application = await ClusterMembership.HostedApplication.StartAsync(akka => akka
+            .AddHocon(FixtureSettings.MemberIn(folder), HoconAddMode.Prepend)
+            .WithZabMember(static member => member.Secret = "known only to the members"));
+
+        Assert.True(GuardedTransport.GuardOf(application.System)!.RequiresSecret);
     }
 
     [Fact]
