@@ -23,10 +23,10 @@ internal sealed class PoolCompensation
     private int _entriesLeft = int.MaxValue;
 
     /// <summary>Starts a service. Compensation covers the start and the first work items after it.</summary>
-    public static async Task StartAsync(IHostedService service, CancellationToken stop)
+    public static async Task StartAsync(Func<Task> start)
     {
         var compensation = Current.Value = new PoolCompensation();
-        var starting = service.StartAsync(stop);
+        var starting = start();
         Current.Value = null;
         await starting.ConfigureAwait(false);
         Volatile.Write(ref compensation._entriesLeft, EntriesAfterStart);

@@ -15,7 +15,8 @@ public static class ZabPartitionExtensions
     /// </summary>
     /// <remarks>
     /// A partition is released after its service has stopped. A service that fails is logged and created again with
-    /// backoff; one that completes keeps its partition. If live workers use another count, the host fails.
+    /// backoff; one that completes keeps its partition. If live workers use another count, the host fails. So does
+    /// its start, if it has a different partitioned service with this path.
     /// </remarks>
     /// <typeparam name="T">The service: a <see cref="BackgroundService"/> or another hosted service.</typeparam>
     /// <param name="services">The services, which must include a client.</param>
@@ -38,6 +39,7 @@ public static class ZabPartitionExtensions
         services.TryAddScoped<ScopedPartition>();
         services.TryAddScoped<IPartition>(static scope => scope.GetRequiredService<ScopedPartition>());
         services.TryAddScoped<T>();
+        services.TryAddSingleton<ServicePaths>();
         WebServerDrain.Register(services);
         return services.AddSingleton(all => ZabServiceCollectionExtensions.StoppedBeforeSession(
             all, client, new PartitionedService<T>(settings, all, client)));
