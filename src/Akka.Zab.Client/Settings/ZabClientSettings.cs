@@ -36,6 +36,12 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
         var setup = system.Settings.Setup.Get<ClientOptionsSetup>();
         var options = setup.HasValue ? setup.Value.Apply(settings.Options) : settings.Options;
         options.Validate();
+        if (options.Tls is null && settings.Options.Tls is not null)
+        {
+            throw new ConfigurationException(
+                $"{Path}.tls.enabled is on, but the function of WithZabClient returns options without Tls, so the "
+                + "client would connect in plain text. Return options with { ... }, or turn that setting off.");
+        }
         if (options.Tls is not null && !settings.OverTheWire)
         {
             throw new ConfigurationException(
