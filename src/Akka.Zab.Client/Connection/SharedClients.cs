@@ -22,6 +22,9 @@ internal sealed class SharedClients : IExtension
         system.RegisterOnTermination(() => _ = CloseAsync());
     }
 
+    // The settings are kept, because each shard has a lease, and reading them opens certificate files.
+    private ZabClientSettings Settings => _settings ??= ZabClientSettings.Of(_system);
+
     public static SharedClients Get(ActorSystem system) =>
         system.WithExtension<SharedClients, SharedClientsProvider>();
 
@@ -32,12 +35,8 @@ internal sealed class SharedClients : IExtension
     /// <exception cref="ConfigurationException">Something is wrong.</exception>
     public ZabSessions SessionsOf(Config section)
     {
-        // The settings are kept, because each shard has a lease, and reading them opens certificate files.
-        var settings = _settings ??= ZabClientSettings.Of(_system);
-        var options = settings.Options with
-        {
-            SessionTimeout = section.GetTimeSpan("session-timeout", settings.Options.SessionTimeout),
-        };
+        var settings = Settings;
+        var options = settings.Options with { SessionTimeout = SessionTimeoutOf(section) };
         var connect = section.GetString("connect-string", "");
         var servers = section.HasPath("servers") ? section.GetStringList("servers") : [];
         if (connect.Length == 0 && servers.Count == 0)
@@ -56,6 +55,10 @@ internal sealed class SharedClients : IExtension
         static ZabSessions Create(Func<CancellationToken, Task<ZabClient>> open) =>
             new(open) { WarnsOnStandardError = false };
     }
+
+    /// <summary>Returns the session timeout that a section's sessions ask for.</summary>
+    public TimeSpan SessionTimeoutOf(Config section) =>
+        section.GetTimeSpan("session-timeout", Settings.Options.SessionTimeout);
 
     private Task CloseAsync() => Task.WhenAll(_sessions.Values.Select(static client => client.DisposeAsync().AsTask()));
 }

@@ -9,8 +9,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
 /// <summary>
-/// The program <c>shards SERVERS CASE</c>: a node with the manual's leased shards, which stop in an <c>outage</c> or at
-/// a <c>leave</c>. Its thread pool cannot grow, so starvation is a hang instead of a delay.
+/// The program <c>shards SERVERS CASE</c>: a node with 300 leased shards, which stop in an <c>outage</c> or at a
+/// <c>leave</c>. Its thread pool cannot grow, so starvation is a hang instead of a delay.
 /// </summary>
 internal static class LeasedShards
 {
@@ -24,10 +24,9 @@ internal static class LeasedShards
                 .WithRemoting("127.0.0.1", 0).WithClustering()
                 .WithZabClient(servers, TimeSpan.FromSeconds(leaves ? 600 : 20));
 
-            ThreadPool.SetMinThreads(workerThreads: 200, completionPortThreads: 1);
             akka.WithShardRegion<Account>(
                 "accounts", id => Props.Create(() => new Account(id)),
-                HashCodeMessageExtractor.Create(maxNumberOfShards: 100, message => (message as Order)?.Account),
+                HashCodeMessageExtractor.Create(maxNumberOfShards: 300, message => (message as Order)?.Account),
                 new ShardOptions { LeaseImplementation = new ZabLeaseOption() });
         });
         using var host = builder.Build();
@@ -35,11 +34,9 @@ internal static class LeasedShards
         var cluster = Cluster.Cluster.Get(host.Services.GetRequiredService<ActorSystem>());
         await cluster.JoinAsync(cluster.SelfAddress);
         var region = host.Services.GetRequiredService<IRequiredActor<Account>>().ActorRef;
-        var shards = await Task.WhenAll(Enumerable.Range(0, 500).Select(i => region.Ask<IActorRef>(new Order($"{i}"))));
+        var shards = await Task.WhenAll(Enumerable.Range(0, 1500).Select(i => region.Ask<IActorRef>(new Order($"{i}"))));
         var stopped = Task.WhenAll(shards.Distinct().Select(static shard => shard.WatchAsync()));
 
-        // An outage must need no raised minimum.
-        if (!leaves) Assert.True(ThreadPool.SetMinThreads(Environment.ProcessorCount, 1));
         ThreadPool.GetMinThreads(out var threads, out _);
         Assert.True(ThreadPool.SetMaxThreads(threads, threads));
         Console.WriteLine("running");
