@@ -11,7 +11,8 @@ namespace Akka.Zab.Hosting;
 /// </summary>
 /// <remarks>
 /// Requires <c>WithZabClient</c>, <c>WithZabSeedNodes</c> or <c>WithZabMember</c>. Its settings, such as <c>path</c>,
-/// are in the HOCON section <c>akka.zab-lease</c>.
+/// are in the HOCON section <c>akka.zab-lease</c>. With <c>WithZabSeedNodes</c>, singletons and shards have this lease
+/// by default, and a role of their own is then part of its name.
 /// </remarks>
 public sealed class ZabLeaseOption : LeaseOptionBase
 {

@@ -46,16 +46,13 @@ internal static class Node
     {
         akka.WithRemoting(host, port)    // "127.0.0.1", 0
             .WithZabSeedNodes(servers)   // "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053"
-            .WithSingleton<Billing>(
-                "billing", Props.Create<Billing>(), new() { LeaseImplementation = new ZabLeaseOption() });
+            .WithSingleton<Billing>("billing", Props.Create<Billing>());
 
-        // Each stopping shard blocks a pool thread while it releases its lease.
-        ThreadPool.SetMinThreads(10 + Environment.ProcessorCount, 1);
         akka.WithShardRegion<Account>(
             "accounts",
             (_, actors) => id => Props.Create(() => new Account(id, actors.Get<Billing>())),
             HashCodeMessageExtractor.Create(maxNumberOfShards: 10, message => (message as Order)?.Account),
-            new ShardOptions { LeaseImplementation = new ZabLeaseOption(), StateStoreMode = StateStoreMode.DData });
+            new ShardOptions { StateStoreMode = StateStoreMode.DData });
 
         akka.WithZabClientActor().WithActors((system, actors) =>
         {

@@ -34,7 +34,8 @@ internal static class LeasedShards
         var cluster = Cluster.Cluster.Get(host.Services.GetRequiredService<ActorSystem>());
         await cluster.JoinAsync(cluster.SelfAddress);
         var region = host.Services.GetRequiredService<IRequiredActor<Account>>().ActorRef;
-        var shards = await Task.WhenAll(Enumerable.Range(0, 1500).Select(i => region.Ask<IActorRef>(new Order($"{i}"))));
+        var shards = await Task.WhenAll(
+            Enumerable.Range(0, 1500).Select(i => region.Ask<IActorRef>(new Order($"{i}"))));
         var stopped = Task.WhenAll(shards.Distinct().Select(static shard => shard.WatchAsync()));
 
         ThreadPool.GetMinThreads(out var threads, out _);

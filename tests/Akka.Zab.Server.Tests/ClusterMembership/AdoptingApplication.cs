@@ -99,13 +99,11 @@ internal sealed class AdoptingApplication : IAsyncDisposable
                 .AddHocon(version.Hocon, HoconAddMode.Prepend)
                 .WithClustering(new ClusterOptions { SeedNodes = version.Servers is null ? Seeds : null });
             if (version.Servers is { } servers) akka.WithZabSeedNodes(servers);
-            var lease = version.Servers is null ? null : new ZabLeaseOption();
-            akka.WithSingleton<Worker>(
-                    Singleton, Props.Create(() => new Worker(this, Singleton)), new() { LeaseImplementation = lease })
+            akka.WithSingleton<Worker>(Singleton, Props.Create(() => new Worker(this, Singleton)))
                 .WithShardRegion<AdoptingApplication>(
                     "entities", id => Props.Create(() => new Worker(this, id)),
                     HashCodeMessageExtractor.Create(Shards, static message => message as string),
-                    new ShardOptions { RememberEntities = true, LeaseImplementation = lease })
+                    new ShardOptions { RememberEntities = true })
                 .WithActors((system, actors) => system.ActorOf(Props.Create(() => new Caller(this, actors, node))));
         },
         _ports[node]);
@@ -128,9 +126,7 @@ internal sealed class AdoptingApplication : IAsyncDisposable
 
     /// <summary>A version of the application.</summary>
     /// <param name="Hocon">Its further settings.</param>
-    /// <param name="Servers">
-    /// The argument of <c>WithZabSeedNodes</c>, which comes with the lease; null for none.
-    /// </param>
+    /// <param name="Servers">The argument of <c>WithZabSeedNodes</c>; null without that call.</param>
     internal sealed record Version(string Hocon, string? Servers = null);
 
     private sealed class Worker(AdoptingApplication application, string name) : UntypedActor

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -27,6 +28,7 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
     {
         var log = new ConcurrentQueue<string>();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddHealthChecks();
         builder.Services.AddAkka("orders", akka => configure(akka
             .AddHocon(
                 $$"""
@@ -47,6 +49,9 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
     public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Hang.Limit, intervalMs: 20);
 
     public Task LogsAsync(string text) => ExpectAsync(() => CountLines(text) > 0, $"\"{text}\" in the log");
+
+    public async Task<HealthReportEntry> CheckHealthAsync(string name) =>
+        (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries[name];
 
     public int CountLines(string text) => log.Count(line => line.Contains(text, StringComparison.Ordinal));
 
