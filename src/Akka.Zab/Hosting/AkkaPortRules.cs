@@ -21,13 +21,13 @@ internal sealed class AkkaPortRules(Address own, Config config, ZabSettings sett
         && OwnHosts.Concat(OtherHosts).FirstOrDefault(IsOnNetwork) is { } host
             ? $"akka.zab.secret is empty, and {host} is not a loopback address, so any process on the network could "
                 + "act as a server and read all znodes. Give all servers the same secret, of at least "
-                + $"{ServerSecrets.MinLength} characters. If the ensemble already runs, follow \"Change the secret\" in "
-                + "the manual. If a firewall protects the port, you can set akka.zab.require-secret = off."
+                + $"{ServerSecrets.MinLength} characters. If the ensemble already runs, follow \"Change the secret\" "
+                + "in the manual. If a firewall protects the port, you can set akka.zab.require-secret = off."
             : null;
 
     /// <summary>True if a remote Akka client without a certificate would bypass the TLS client port's demand.</summary>
-    public bool RequiresCertificates =>
-        settings.TlsPort is { ClientCertificates: ClientCertificates.Required } && !HasEquallyOpenPort && !RequiresLogin;
+    public bool RequiresCertificates => settings.TlsPort is { ClientCertificates: ClientCertificates.Required }
+        && !HasEquallyOpenPort && !RequiresLogin;
 
     /// <summary>True if Akka.Remote's settings make every peer present a certificate.</summary>
     public bool HasMutualTls =>
