@@ -213,14 +213,75 @@ public sealed class StoppedServerTests : IDisposable
     [Theory]
     [InlineData("begin --yes --sequence-jump 70", Both, true), InlineData("begin --yes", Both, false)]
     [InlineData("begin --yes --sequence-jump 70", "", false)]
-    public async Task Begin_warns_that_another_server_can_lose_its_jump(string command, string settings, bool warns)
+    public async Task Begin_says_that_a_server_with_a_jump_must_be_elected(string command, string settings, bool warns)
     {
         await StoreAsync();
 
         var (exitCode, output, errors) = await InProcessCommand.RunAsync(Line(command, settings));
 
         Assert.True(exitCode == 0, errors);
-        Assert.Equal(warns, Regex.IsMatch(output, "warning: .*jump.*latest data.*away.*rejoin"));
+        Assert.Equal(warns, Regex.IsMatch(output, "jump.*exits.*latest data.*away.*rejoin"));
+    }
+
+    [Theory]
+    [InlineData(null, Both, "", "whose other voters are 2")]
+    [InlineData(null, Both, Both, null), InlineData(null, Both, Alone, null)]
+    [InlineData("begin --yes", "", "", null)]
+    [InlineData("begin --yes", Both, "", "has prepared server 1 for an ensemble")]
+    [InlineData("begin --yes", Both, Alone, "has prepared server 1 for an ensemble")]
+    [InlineData("rejoin", Both, "", "whose other voters are 2")]
+    public async Task Check_fails_for_a_member_that_would_start_alone(
+        string? command, string commandSettings, string settings, string? error)
+    {
+        await StoreAsync();
+        if (command is not null)
+            Assert.Equal(0, (await InProcessCommand.RunAsync(Line(command, commandSettings))).ExitCode);
+        var before = Read();
+
+        var (exitCode, _, errors) = await InProcessCommand.RunAsync("check", Configure(settings), "--data", Data);
+
+        Assert.Contains(error ?? "", errors);
+        Assert.Equal((error is null ? 0 : ExitCode.Refused, before), (exitCode, Read()));
+    }
+
+    [Theory]
+    [InlineData("", null), InlineData(Both, "has run alone"), InlineData(Alone, "has run alone")]
+    public async Task Check_fails_for_a_former_member_that_would_return(string settings, string? error)
+    {
+        await StoreAsync();
+        new FolderMarks(Data).LoneEpoch = 1;
+
+        var (exitCode, _, errors) = await InProcessCommand.RunAsync("check", Configure(settings), "--data", Data);
+
+        Assert.Contains(error ?? "", errors);
+        Assert.Equal(error is null ? 0 : ExitCode.Refused, exitCode);
+    }
+
+    [Theory]
+    [InlineData(1, "auto", false), InlineData(3, "auto", true), InlineData(3, "0", false)]
+    public async Task Check_warns_of_an_added_server_without_join_and_data(int id, string wait, bool warns)
+    {
+        var settings = Alone.Replace("id = 1", $"id = {id}", StringComparison.Ordinal)
+            + $", server-id = {id}, single-server-wait = {wait}";
+
+        var (exitCode, output, _) = await InProcessCommand.RunAsync("check", Configure(settings), "--data", Data);
+
+        Assert.Equal((0, warns), (exitCode, output.Contains("set akka.zab.join", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("restore", true), InlineData("begin --yes --sequence-jump 70", true), InlineData("begin --yes", false)]
+    public async Task A_later_begin_leaves_a_restore_or_a_jump_protected(string command, bool isProtected)
+    {
+        if (command != "restore") await StoreAsync();
+        await InProcessCommand.RunAsync(Line(command, Both));
+        var first = new FolderMarks(Data).Command!;
+
+        await InProcessCommand.RunAsync(Line("begin --yes", Both));
+
+        Assert.Equal(isProtected, first.Restored is not null);
+        Assert.Equal(first with { Epoch = Read().Epoch, IsRestore = false }, new FolderMarks(Data).Command);
+        Assert.Single(Directory.GetFiles(Data, "recovery.*"));
     }
 
     [Fact]

@@ -8,8 +8,8 @@ namespace Akka.Zab.Server.Cli;
 internal static class CheckCommand
 {
     private const string Details = """
-        Errors give exit code 1. With reconfig = on, it also looks for published client addresses in the server's
-        history or scheduled backups.
+        Errors give exit code 1. One is a data folder that belongs to an ensemble, if the settings name no other voter.
+        With reconfig = on, it also looks for published client addresses in the server's history or scheduled backups.
         """;
 
     public static Command Create()
@@ -36,6 +36,10 @@ internal static class CheckCommand
         var check = CertificateCheck.AddTo(ServerCheck.Of(GivenSettings.Read(options)), DateTimeOffset.UtcNow);
         if (check.Plan is { } plan)
         {
+            if (LoneDataCheck.FindRefusal(plan.Settings) is { } refusal)
+                check = check with { Problems = [.. check.Problems, refusal] };
+            if (LoneDataCheck.FindEndlessWait(plan.Settings) is { } wait)
+                check = check with { Warnings = [.. check.Warnings, wait] };
             Console.WriteLine(ServerSummary.Name(plan.Settings));
             foreach (var line in ServerSummary.Of(plan)) Console.WriteLine(line);
         }

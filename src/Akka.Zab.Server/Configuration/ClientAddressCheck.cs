@@ -21,15 +21,18 @@ internal static class ClientAddressCheck
         return stored is not null && ClientAddresses.AreIn(stored.Members) ? ClientAddresses.Warning : null;
     }
 
-    /// <summary>Reads an archive, because the journal of a running server is locked.</summary>
-    private static Ensemble? StoredMembers(ArchiveSettings? archive)
+    private static Ensemble? StoredMembers(ArchiveSettings? archive) =>
+        ReadConfig(archive) is { } tree ? Membership.Recorded(tree) : null;
+
+    /// <summary>Reads <c>/zookeeper/config</c> from an archive, because a running server's journal is locked.</summary>
+    public static ZnodeTree? ReadConfig(ArchiveSettings? archive)
     {
         if (archive is null) return null;
         try
         {
             var reader = new ArchiveReader(archive.Folder);
             return reader.Extent().Ranges is [.., var latest]
-                ? Membership.Recorded(reader.SubtreeAt(latest.LastZxid, PathRules.Config))
+                ? reader.SubtreeAt(latest.LastZxid, PathRules.Config)
                 : null;
         }
         catch (Exception e) when (BackupFolder.IsFault(e) || e is InvariantViolatedException)

@@ -99,9 +99,9 @@ internal sealed class DataFolder : IDisposable
     /// <exception cref="ConfigurationException">The file cannot be written.</exception>
     public HighWaterMark OpenMark(int server) => Access(() => new HighWaterMark(Mark, server));
 
-    /// <summary>Reads the record of an epoch that the server began alone.</summary>
-    /// <exception cref="ConfigurationException">The file cannot be read.</exception>
-    public ILoneEpoch OpenLoneEpoch() => Access(() => new LoneEpochFile(System.IO.Path.Combine(Path, "ran-alone")));
+    /// <summary>Reads the marks of a lone epoch and of a forced recovery.</summary>
+    /// <exception cref="ConfigurationException">The files cannot be read.</exception>
+    public IFolderMarks OpenFolderMarks() => Access(() => new FolderMarks(Path));
 
     /// <summary>Works with the folder's files, and reports their errors as those of the setting.</summary>
     /// <exception cref="ConfigurationException">A file cannot be read or written.</exception>

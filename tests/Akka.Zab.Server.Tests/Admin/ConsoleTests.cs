@@ -112,7 +112,7 @@ public sealed partial class ConsoleTests
             $$"""
             akka.actor.provider = remote
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
-            akka.zab { server-id = 200, reconfig = on, acl.skip = on }
+            akka.zab { server-id = 200, reconfig = on, single-server-wait = 0, acl.skip = on }
             {{new MemberList(port) { FirstId = 200, ClientPorts = [port + 1] }.Hocon}}
             """,
             hasPages: true);

@@ -18,6 +18,9 @@ internal sealed class DurableHistory
     /// <summary>Whether the server has its vote.</summary>
     public bool HasVote { get; private set; }
 
+    /// <summary>The ensemble that the rows are of; 0 if they name none.</summary>
+    public long EnsembleId { get; private set; }
+
     /// <summary>The last transaction.</summary>
     public long Last => batches.Count == 0 ? snapshot : batches[^1].LastZxid;
 
@@ -53,7 +56,7 @@ internal sealed class DurableHistory
                 AcceptedEpoch = Math.Max(AcceptedEpoch, accepted.Epoch);
                 break;
             case VoteChanged changed:
-                HasVote = changed.Vote.HasVote();
+                (HasVote, EnsembleId) = (changed.Vote.HasVote(), changed.EnsembleId);
                 break;
             case EpochEstablished established:
                 CurrentEpoch = Math.Max(CurrentEpoch, established.Epoch);

@@ -49,6 +49,14 @@ internal static class FinalChecks
         foreach (var server in stage.Servers)
             stage.Stall(server.Id, isStalled: false);
 
+        // No ensemble contacts a server that a deviation has kept from being added.
+        foreach (var server in stage.Servers.Where(server => server.LacksJoin && !stage.Safety.Ensemble.Has(server.Id)))
+        {
+            if (server.IsUp)
+                stage.Crash(server.Id);
+            server.LacksJoin = false;
+        }
+
         // The others go on alone first, so that a restarted server cannot bring back what they have lost.
         var down = Array.FindAll(Survivors(stage), server => !server.IsUp);
         foreach (var gone in down)

@@ -40,7 +40,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
         this.meanGapMs = meanGapMs;
         resting = new bool[world.Servers.Length + 1];
         outage = new MinorityOutage(world);
-        stray = new StrayServer(world);
+        stray = new StrayServer(world, StartLater);
         world.OnReached = OnReached;
         world.MayFail = (server, reason) =>
         {

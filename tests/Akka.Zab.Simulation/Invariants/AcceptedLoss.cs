@@ -14,11 +14,14 @@ internal sealed class AcceptedLoss
     private readonly HashSet<long> lost = [];
     private bool isForced;
 
+    /// <summary>True once the script has started a server without its list of members.</summary>
+    public bool HasStray { get; set; }
+
     /// <summary>True if a server is right to stop for this reason, to keep data that the others may lack.</summary>
     public bool Explains(string failure) =>
         (lost.Count > 0 && failure.Contains("contradicts that of the leader", StringComparison.Ordinal))
         || (isForced && failure.Contains("belongs to another ensemble", StringComparison.Ordinal))
-        || (isForced && failure.Contains("has run alone", StringComparison.Ordinal));
+        || ((isForced || HasStray) && failure.Contains("is unchanged. ", StringComparison.Ordinal));
 
     public bool Includes(long zxid) => lost.Contains(zxid);
 

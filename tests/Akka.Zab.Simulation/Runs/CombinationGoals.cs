@@ -24,7 +24,9 @@ internal static class CombinationGoals
     public const string ResumedBesideWrite = "a watch is resumed while a write of its client is in flight";
     public const string ChangesForgotten = "a watch cannot be resumed";
     public const string StrayStops = "a server that has run alone stops";
-    public const string StrayJoins = "a server that has run alone joins a leader that it cannot depose";
+    public const string StrayJoins = "a server that has run alone without a write joins as a new one";
+    public const string MemberIsRefused = "a member without its list is refused";
+    public const string AddedCatchesUp = "an added server without join and without data catches up";
 
     private static readonly string[] Situations = [Reconfiguration, Transfer, LastingFault, MinorityOutage];
 
@@ -46,7 +48,7 @@ internal static class CombinationGoals
         .. Situations.SelectMany(static situation => Options.Select(option => With(situation, option.Name))),
         LocalWrite, LocalUpgrade, LocalClose, ReadOnlyRead, ReadOnlyRefusal, ReadOnlyUpgrade, RealClientReadOnly,
         PersistentEvent, ReplayedEvent, ReplayedReconfiguration, ResumedBesideWrite, ChangesForgotten,
-        StrayStops, StrayJoins,
+        StrayStops, StrayJoins, MemberIsRefused, AddedCatchesUp,
     ];
 
     public static string Commit(int voters) => $"a commit of {voters} voters";

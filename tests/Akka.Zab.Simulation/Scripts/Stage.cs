@@ -144,14 +144,19 @@ internal sealed partial class Stage : IDisposable
     public void ForcesRecovery(int id) =>
         Safety.Loss.ForcesRecovery(AllCommitted.Keys, Server(id).Stored.History.Holds);
 
+    /// <summary>Changes the disk of a server that is down as a command does, but keeps its transactions.</summary>
+    public void Force(int id, RecoveryCommand command)
+    {
+        Disk(id).Put(new EpochAccepted(command.Epoch), new VoteChanged(VoteState.Begins, 0));
+        Server(id).Stored.Marks.Command = command;
+        ForcesRecovery(id);
+    }
+
     public StageClient Client(string name) =>
         Clients.TryGetValue(name, out var client) ? client : Clients[name] = new StageClient(this, name);
 
     public void Start(params int[] ids)
     {
-        // Without a serving leader, a server that has run alone wins the election, as after 'zab begin'.
-        foreach (var id in ids.Where(id => Server(id).IsStray))
-            ForcesRecovery(id);
         foreach (var id in ids)
             Server(id).IsUp = true;
         foreach (var id in ids)
@@ -159,7 +164,11 @@ internal sealed partial class Stage : IDisposable
     }
 
     /// <summary>Starts a server without the list of members. Nothing reaches it.</summary>
-    public void StartAlone(int id) => Step($"{id} starts alone", Server(id), server => server.Start(isAlone: true));
+    public void StartAlone(int id)
+    {
+        Safety.Loss.HasStray = true;
+        Step($"{id} starts alone", Server(id), server => server.Start(isAlone: true));
+    }
 
     /// <summary>The process is gone; what it had sent may arrive still. Nobody notices but by its silence.</summary>
     public void Crash(int id) => Step($"{id} crashes", Server(id), server =>
@@ -381,7 +390,12 @@ internal sealed partial class Stage : IDisposable
         Replica = replica,
         Sessions = sessions,
         DataFolder = $"/data/{server.Id}",
-        Settings = options.Settings with { HoldsConnections = options.HoldMs > 0 },
+        Settings = options.Settings with
+        {
+            HoldsConnections = options.HoldMs > 0,
+            SingleServerWait = server.SingleServerWait,
+            IsSingleServerWaitAuto = true,
+        },
         Random = new Random((server.Id * 1000) + server.Life),
         Time = time,
     };
@@ -530,7 +544,8 @@ internal sealed partial class Stage : IDisposable
 
     private sealed class StageDirectory(Stage stage, StageServer from) : IPeerDirectory
     {
-        public IReadOnlyList<ICanTell> Seeds => stage.ensemble.Has(from.Id) ? [] : [stage.Port(from, 1)];
+        public IReadOnlyList<ICanTell> Seeds =>
+            stage.ensemble.Has(from.Id) || from.LacksJoin ? [] : [stage.Port(from, 1)];
 
         public ICanTell Peer(int server) => stage.Port(from, server);
 

@@ -58,6 +58,8 @@ internal sealed class StageServer(Stage stage, int id) : SimulatedServer(id, sta
 
     public PeerStatus? Ask() => IsUp ? stage.Ask<PeerStatus>(PeerRef, Status) : null;
 
+    protected override Member AsVoter => StageOptions.Describe(Id, MemberRole.Participant);
+
     protected override HistorySettings CreateHistorySettings() => stage.History(Id);
 
     protected override Props CreateSessions(IActorRef replica) => SessionRegistry.Props(stage.Sessions(Id), replica);

@@ -58,6 +58,45 @@ public sealed class RestoreTests(CrashImage image) : IClassFixture<CrashImage>, 
         original.ForEach(listener => listener.Dispose());
     }
 
+    [Fact]
+    public async Task A_restored_server_stops_beside_a_kept_folder_and_a_late_one_with_the_same_backup_follows()
+    {
+        await _ensemble.StartAllAsync();
+        ZnodeTree backup;
+        await using (var client = await ZabClient.ConnectAsync(_ensemble.Servers[3], []))
+        {
+            await client.CreateAsync("/good", []);
+            backup = await TreeAsync(3);
+            await client.CreateAsync("/bad", []);
+        }
+
+        for (var id = 3; id >= 1; id--) await _ensemble.StopAsync(id);
+        await RestoreAsync(1);
+        _ensemble.Start(3);
+        _ensemble.Start(1);
+        var failure = await Zab.Get(_ensemble.Servers[1]).WhenStopped.WaitAsync(Hang.Limit);
+        Assert.Contains("server 3 has other data", failure, StringComparison.Ordinal);
+        await _ensemble.StopAsync(1);
+        await _ensemble.StopAsync(3);
+
+        await RestoreAsync(2);
+        await RestoreAsync(3);
+        for (var id = 1; id <= 2; id++) _ensemble.Start(id);
+        await _ensemble.AllServeAsync(1, 2);
+        _ensemble.Start(3);
+
+        await _ensemble.AllServeAsync(1, 2, 3);
+        var tree = await TreeAsync(3);
+        Assert.Equal((true, false), (tree.TryGet("/good", out _), tree.TryGet("/bad", out _)));
+
+        async Task RestoreAsync(int id)
+        {
+            DatabaseFolder.Delete(_ensemble.DataOf(id));
+            await using var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(id));
+            await stored.RestoreAsync(backup, new Jump());
+        }
+    }
+
     [Theory]
     [InlineData("", 1_500_000_000, 0, "would refuse a jump of 1500000000 epochs")]
     [InlineData("", 1, int.MaxValue, "so it can skip at most")]

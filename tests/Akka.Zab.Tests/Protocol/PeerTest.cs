@@ -37,7 +37,10 @@ public abstract class PeerTest : ActorTest
     protected string EnsembleSecret { get => launcher.Secret; set => launcher.Secret = value; }
 
     /// <summary>The ensemble that every server's history is of. Where nobody could find another server, it has none.</summary>
-    protected long EnsembleId => Reconfigurable ? 7 : 0;
+    protected long EnsembleId => Reconfigurable && HasEnsembleId ? 7 : 0;
+
+    /// <summary>False for a server that is new, or on which a recovery was forced.</summary>
+    protected bool HasEnsembleId { get; set; } = true;
 
     /// <summary>What votes weigh that do not weigh 1, by server.</summary>
     protected Dictionary<int, int> Weights => launcher.Weights;

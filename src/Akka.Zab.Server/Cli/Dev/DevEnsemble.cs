@@ -38,6 +38,7 @@ internal sealed class DevEnsemble(DevOptions options)
         }
         foreach (var server in _servers) server.Check();
         Prepare();
+        await DevResize.PrepareAsync(options, Say);
         try
         {
             SayHttp();

@@ -53,7 +53,7 @@ internal sealed class Membership : IQuorum
     public ServerSet Voters { get; private set; }
 
     /// <summary>True if the settings name no other server, and the history cannot add one.</summary>
-    public bool IsAlone => !reconfigurable && configured.Members.Count == 1;
+    public bool IsAlone => Latest.Members.Count == 1 && !(reconfigurable && Reconfiguration.HasAddresses(Latest));
 
     /// <summary>True if this server votes, and no other does.</summary>
     public bool IsSoleVoter(int server) => Voters.Count == 1 && Voters.Contains(server);
