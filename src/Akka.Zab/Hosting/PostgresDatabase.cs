@@ -82,7 +82,15 @@ internal static partial class PostgresDatabase
         options.Timeout = options.CommandTimeout = PatienceSeconds;
         options.ApplicationName = applicationName ?? options.ApplicationName;
         var connection = new NpgsqlConnection(options.ConnectionString);
-        connection.Open();
+        try
+        {
+            connection.Open();
+        }
+        catch (Exception e) when (e is not NpgsqlException && DatabaseLoss.IsOfClientCertificate(e))
+        {
+            throw new NpgsqlException($"check the files of its SSL Certificate and SSL Key. {e.Message}", e);
+        }
+
         return connection;
     }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -25,6 +26,19 @@ internal static class DatabaseLoss
     /// <summary>True if the error concerns a database server, and not a local file.</summary>
     public static bool IsOfServer(Exception? e) => e is (DbException and not SqliteException) or SocketException
         || (e is not null && IsOfServer(e.InnerException));
+
+    /// <summary>
+    /// True for a client certificate or key that is incomplete, unreadable or of another pair, as during a renewal.
+    /// Npgsql reads both files for each connection, and does not wrap their errors.
+    /// </summary>
+    public static bool IsOfClientCertificate(Exception? e) => e switch
+    {
+        null => false,
+        AggregateException several => several.InnerExceptions.Any(IsOfClientCertificate),
+        CryptographicException or UnauthorizedAccessException => true,
+        ArgumentException { ParamName: "privateKey" or "keyPem" } => true,
+        _ => IsOfClientCertificate(e.InnerException),
+    };
 
     /// <summary>True if the error is a unique key violation.</summary>
     public static bool IsDuplicate(Exception? e) => e switch
