@@ -10,6 +10,9 @@ namespace Akka.Zab.Client.Codecs;
 /// <param name="maxBytes">The maximum message size; nothing is allocated for a larger one.</param>
 internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
 {
+    // Each part is an object of its own. A sender fills a frame with all but the last.
+    private const int FreeParts = 64, MinBytesPerPart = 1024;
+
     private readonly List<byte[]> _parts = [];
     private int _number;
     private int _length;
@@ -28,6 +31,11 @@ internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
         }
         _parts.Add(bytes);
         _held += bytes.Length;
+        if (_parts.Count > FreeParts + (_held / MinBytesPerPart))
+        {
+            Clear();
+            throw new SerializationException($"A message is rejected: its parts have under {MinBytesPerPart} bytes.");
+        }
         if (_held < _length) return null;
         var whole = GC.AllocateUninitializedArray<byte>(_length);
         var at = 0;
