@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Akka.Zab.Pages.Znodes;
 
 namespace Akka.Zab.Pages.Locks;
 
@@ -37,6 +38,8 @@ internal sealed partial record Group(string Path, ImmutableArray<GroupMember> Me
     private static string AddressIn(string text)
     {
         if (text is not ['{', ..]) return text.Length <= 60 ? text : "";
+        // A parsed document takes many times the length of its text.
+        if (text.Length > DataText.MaxBytes) return "";
         try
         {
             using var json = JsonDocument.Parse(text);

@@ -20,6 +20,9 @@ namespace Akka.Zab.Pages.Site;
 /// </summary>
 internal sealed class PageServer : IAsyncDisposable
 {
+    // Blazor buffers and parses these outside the budget for uploads. Values are transferred as streams.
+    private const int MaxMessageBytes = 64 << 10, MaxFormBytes = 16 << 10;
+
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
     private readonly WebApplication _web;
@@ -44,7 +47,7 @@ internal sealed class PageServer : IAsyncDisposable
         {
             circuits.DisconnectedCircuitRetentionPeriod = TimeSpan.FromSeconds(30);
             circuits.DisconnectedCircuitMaxRetained = 20;
-        }).AddHubOptions(hub => hub.MaximumReceiveMessageSize = context.Member.Settings.Admin!.MaxRequestBytes);
+        }).AddHubOptions(static hub => hub.MaximumReceiveMessageSize = MaxMessageBytes);
         // At the top, a notification would cover the page's buttons.
         services.AddMudServices(static mud => mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomCenter);
         services.AddSingleton(new SharedBoards(TimeProvider.System));
@@ -59,6 +62,17 @@ internal sealed class PageServer : IAsyncDisposable
 
     public Task ForwardAsync(HttpContext http)
     {
+        // A proxy may forward the short form with which a page closes in chunks, without a length.
+        if (http.Request.HasFormContentType
+            && http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
+        {
+            body.MaxRequestBodySize = MaxFormBytes;
+        }
+        if (http.Request is { HasFormContentType: true, ContentLength: > MaxFormBytes })
+        {
+            return http.WriteTextAsync(
+                StatusCodes.Status413PayloadTooLarge, $"A form may have at most {MaxFormBytes} bytes.");
+        }
         // Routing skips a request that already has an endpoint, and would run the port's endpoint again.
         http.SetEndpoint(null);
         http.Request.RouteValues = [];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
@@ -36,6 +37,9 @@ internal static class DataText
     /// <summary>The maximum number of lines that each get an element, and with it highlighting and a line number.</summary>
     private const int MaxElements = 500;
 
+    /// <summary>The most characters that indenting may add. Deep nesting makes a value 60 times longer.</summary>
+    private const int MaxIndentation = 8 * MaxBytes;
+
     private const int PerLine = 16;
 
     private static readonly JsonSerializerOptions _indented =
@@ -52,14 +56,14 @@ internal static class DataText
 
     /// <summary>Returns the most readable format for the data.</summary>
     public static DataForm FormOf(byte[] data) =>
-        TryText(data) is not { } text ? DataForm.Hex : TryJson(text) is null ? DataForm.Text : DataForm.Json;
+        TryText(data) is not { } text ? DataForm.Hex : IndentationOf(text) is null ? DataForm.Text : DataForm.Json;
 
-    /// <summary>Formats the data. Invalid JSON falls back to plain text.</summary>
+    /// <summary>Formats the data. JSON that is invalid or too long when indented falls back to plain text.</summary>
     public static IReadOnlyList<DataLine> Lines(byte[] data, DataForm form)
     {
         var shown = data.Length > MaxBytes ? data[..MaxBytes] : data;
         if (form == DataForm.Hex) return Hex(shown);
-        if (form == DataForm.Json && TryText(data) is { } all && data.Length <= MaxBytes && TryJson(all) is { } json)
+        if (form == DataForm.Json && data.Length <= MaxBytes && TryText(data) is { } all && Indent(all) is { } json)
             return [.. json.Split('\n').Select(Mark)];
         // Truncation may split a character, so invalid bytes are tolerated.
         return [.. LineEndings.Normalize(StoredText.Lossy(shown)).Split('\n').Select(static line => new DataLine(line))];
@@ -78,10 +82,10 @@ internal static class DataText
     /// <summary>Says where an edit breaks a JSON object or array; null if it does not.</summary>
     public static string? BrokenJson(string before, string edited)
     {
-        if (TryJson(before) is null) return null;
+        if (IndentationOf(before) is null) return null;
         try
         {
-            JsonDocument.Parse(edited).Dispose();
+            for (var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(edited)); json.Read();) json.Skip();
             return null;
         }
         catch (JsonException e)
@@ -90,18 +94,35 @@ internal static class DataText
         }
     }
 
-    private static string? TryJson(string text)
+    private static string? Indent(string text)
+    {
+        if (IndentationOf(text) is not <= MaxIndentation) return null;
+        using var json = JsonDocument.Parse(text);
+        return JsonSerializer.Serialize(json.RootElement, _indented);
+    }
+
+    /// <summary>
+    /// Returns how many characters indenting would add at most; null if the text is not a JSON object or array. It
+    /// builds no document, which takes 12 bytes for each token.
+    /// </summary>
+    private static long? IndentationOf(string text)
     {
         // A bare number is valid JSON too, but reads better as text.
         if (text.AsSpan().TrimStart() is not ['{' or '[', ..]) return null;
         try
         {
-            using var json = JsonDocument.Parse(text);
-            return JsonSerializer.Serialize(json.RootElement, _indented);
+            var (characters, isProperty) = (0L, false);
+            for (var json = new Utf8JsonReader(Encoding.UTF8.GetBytes(text)); json.Read();)
+            {
+                if (json.ValueIsEscaped) _ = json.GetString();
+                characters += 1 + (isProperty ? 0 : 2 * json.CurrentDepth);
+                isProperty = json.TokenType == JsonTokenType.PropertyName;
+            }
+            return characters;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The parser accepts an escaped lone surrogate, which then cannot be written.
+            // The parser accepts an escaped lone surrogate, which then cannot be decoded.
             return null;
         }
     }

@@ -67,4 +67,33 @@ public sealed class DataTextTests
         Assert.Equal(["/", "/config", "/config/orders"], TreeRow.Above("/config/orders/limits"));
         Assert.Empty(TreeRow.Above("/"));
     }
+
+    [Theory]
+    [InlineData(1, 500_000)]
+    [InlineData(60, 500_000)]
+    [InlineData(60, 30_000)]
+    public void Many_small_JSON_values_cost_a_small_multiple_of_their_size(int depth, int count)
+    {
+        var text = $"{new string('[', depth)}{string.Join(',', Enumerable.Repeat(1, count))}{new string(']', depth)}";
+        var data = Encoding.UTF8.GetBytes(text);
+        DataText.Elements("[1]"u8.ToArray(), DataText.FormOf("[1]"u8.ToArray()));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        DataText.Elements(data, DataText.FormOf(data));
+        DataText.BrokenJson(text, text);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1, (10L * data.Length) + (1 << 20));
+    }
+
+    [Fact]
+    public void The_longest_list_that_is_shown_is_still_indented()
+    {
+        var data = Encoding.UTF8.GetBytes($"{{\"a\":[{string.Join(',', Enumerable.Repeat(1, 32_000))}]}}");
+
+        Assert.Equal(32_004, DataText.Lines(data, DataText.FormOf(data)).Count);
+    }
+
+    [Fact]
+    public void JSON_with_a_lone_surrogate_is_text() =>
+        Assert.Equal(DataForm.Text, DataText.FormOf("""["\ud800"]"""u8.ToArray()));
 }
