@@ -39,7 +39,8 @@ public sealed partial class ZabClient
     /// </param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="AuthFailedException">
-    /// The credentials were rejected; some servers also close the connection.
+    /// The credentials were rejected; some servers also close the connection. The identities of a connection may have
+    /// 64 KiB together; a <c>digest</c> login takes its user name and 29 bytes.
     /// </exception>
     /// <exception cref="ConnectionLossException">
     /// The connection was lost before the response, and the credentials were not kept. It is safe to retry.

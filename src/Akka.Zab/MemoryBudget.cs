@@ -43,6 +43,12 @@ internal sealed record MemoryBudget(long Available, int Members)
     /// <summary>Requests, or replies, in flight of one Akka client in another process. A single one may be larger.</summary>
     public int AkkaWindow => (int)Math.Clamp(Available / 512, 256 << 10, ClientLink.Window);
 
+    /// <summary>Replies and events that wait for slow clients.</summary>
+    public long MaxWaitingOutput => Available / 6;
+
+    /// <summary>The text of a list of all watches or ephemeral znodes. Building it takes several times that.</summary>
+    public long MaxListing => Math.Min(Available / 16, 512 * MiB);
+
     /// <summary>Proposals that are not committed yet.</summary>
     public long MaxProposed => Share(64, 8 * MiB);
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Jute;
 using Akka.Zab.ZooKeeper.Words;
 
@@ -37,7 +38,7 @@ internal sealed class ConnectionHandshake(
                 // The answer is null while the word's argument is incomplete.
                 if (words(new WordCommand(word, FourLetterWords.ReadArgument(word, rest))) is { } answer)
                 {
-                    await SendAsync(Encoding.UTF8.GetBytes(await answer.ConfigureAwait(false))).ConfigureAwait(false);
+                    await SendAsync(await answer.ConfigureAwait(false)).ConfigureAwait(false);
                     return null;
                 }
             }
@@ -80,14 +81,39 @@ internal sealed class ConnectionHandshake(
     }
 
     /// <summary>Sends a word's answer in chunks, each with its own timeout, so that only a stalled client is dropped.</summary>
-    private async Task SendAsync(ReadOnlyMemory<byte> answer)
+    private async Task SendAsync(string answer)
     {
-        while (!answer.IsEmpty)
+        using var dropped = new CancellationTokenSource();
+        var account = new OutputBudget.Account(limits.Outputs, () => Drop(dropped));
+        if (answer.Length > limits.ReplyBuffer) account.Add([new ClientOutput(0, 0, new PathsReply([answer]))]);
+        try
         {
-            var length = Math.Min(limits.ReplyBuffer, answer.Length);
-            using var timeout = new CancellationTokenSource(limits.StallTimeout);
-            await transport.Output.WriteAsync(answer[..length], timeout.Token).ConfigureAwait(false);
-            answer = answer[length..];
+            var encoder = Encoding.UTF8.GetEncoder();
+            for (var rest = answer.AsMemory(); !rest.IsEmpty;)
+            {
+                var length = Math.Min(limits.ReplyBuffer, rest.Length);
+                encoder.Convert(rest.Span[..length], transport.Output, flush: length == rest.Length, out _, out _);
+                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(dropped.Token);
+                timeout.CancelAfter(limits.StallTimeout);
+                await transport.Output.FlushAsync(timeout.Token).ConfigureAwait(false);
+                rest = rest[length..];
+            }
+        }
+        finally
+        {
+            account.Clear();
+        }
+    }
+
+    private static void Drop(CancellationTokenSource sending)
+    {
+        try
+        {
+            sending.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The answer was sent meanwhile.
         }
     }
 }

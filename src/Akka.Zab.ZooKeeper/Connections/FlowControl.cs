@@ -52,9 +52,9 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     public void Add(in BatchSummary batch, PendingShapes? shapes)
     {
         InFlight.Add(batch, shapes);
-        budget.Take(batch.Bytes);
-        _chargedBytes += batch.Bytes;
-        _receivedBytes += batch.Bytes;
+        budget.Take(batch.Memory);
+        _chargedBytes += batch.Memory;
+        _receivedBytes += batch.Memory;
         limits.Metrics.BytesReceived.Add(batch.Bytes);
     }
 

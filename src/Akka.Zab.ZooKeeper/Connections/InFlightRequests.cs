@@ -20,7 +20,13 @@ internal readonly record struct LastAnswer(int Operation, int Xid, long Zxid, lo
 /// <param name="ReadAt">When they were read, in stopwatch ticks.</param>
 /// <param name="LastXid">The last request's xid.</param>
 /// <param name="LastOperation">The last request's operation code.</param>
-internal readonly record struct BatchSummary(int Requests, int Bytes, long ReadAt, int LastXid, int LastOperation);
+/// <param name="Overhead">The bytes that they take in memory beyond their length.</param>
+internal readonly record struct BatchSummary(
+    int Requests, int Bytes, long ReadAt, int LastXid, int LastOperation, int Overhead = 0)
+{
+    /// <summary>The bytes that count towards the limits.</summary>
+    public int Memory => Bytes + Overhead;
+}
 
 /// <summary>
 /// Tracks the requests of one connection that have no reply yet, and keeps the connection's statistics. The caller holds the
@@ -41,7 +47,7 @@ internal sealed class InFlightRequests(PortMetrics metrics)
     /// <summary>The number of requests in flight.</summary>
     public int Requests { get; private set; }
 
-    /// <summary>The total length of the batches that have requests in flight.</summary>
+    /// <summary>The memory of the batches that have requests in flight.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>The last request of the last fully answered batch.</summary>
@@ -59,7 +65,7 @@ internal sealed class InFlightRequests(PortMetrics metrics)
         if (shapes is not null) Shapes.Append(shapes);
         _batches.Enqueue(batch);
         Requests += batch.Requests;
-        Bytes += batch.Bytes;
+        Bytes += batch.Memory;
         _own.Receive(batch.Requests);
         _server.Receive(batch.Requests);
     }
@@ -76,7 +82,7 @@ internal sealed class InFlightRequests(PortMetrics metrics)
         {
             _batches.Dequeue();
             _answeredOfFirst -= first.Requests;
-            Bytes -= first.Bytes;
+            Bytes -= first.Memory;
             var latency = now - first.ReadAt;
             _own.Answer(first.Requests, latency);
             _server.Answer(first.Requests, latency);

@@ -45,7 +45,7 @@ internal sealed record PortSettings(
             MaxReply: settings.MaxReplyBytes,
             MaxRequests: settings.Sessions.MaxOutstandingRequests,
             MaxRequestBytes: Math.Max(8 << 20, settings.MaxRequestBytes))
-        { ReplyBuffer = settings.Memory.ReplyBuffer },
+        { ReplyBuffer = settings.Memory.ReplyBuffer, Outputs = settings.Sessions.Outputs },
         settings.MaxConnections,
         settings.MaxOutstandingBytes)
     {

@@ -35,6 +35,9 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
 {
     private const int MaxBatch = 1024;
 
+    // Flow control acts between batches, so one must not cost much more than its length.
+    private const int MaxOverhead = 1 << 20;
+
     // A frame longer than this many times the request limit is not ZooKeeper's protocol, so it is not worth skipping.
     private const int MaxSkipFactor = 16;
 
@@ -50,6 +53,7 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
     private readonly FrameReader _frames = new(limits.MaxFrame, LongSetWatches.MaxLength);
     private readonly List<NumberedRequest> _batch = [];
     private readonly PendingShapes _shapes = new();
+    private readonly RequestOverhead _overhead = new();
     private LongSetWatches? _setWatches;
     private byte[]? _joined;
     private int _lastOperation;
@@ -82,17 +86,22 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
     {
         var length = received.Length;
         BatchEnd? end = null;
-        while (end is null && _batch.Count < MaxBatch)
+        for (var counted = 0; end is null && _batch.Count < MaxBatch && _overhead.Bytes < MaxOverhead;)
+        {
             end = _setWatches is null ? ReadFrame(ref received) : ReadSetWatches(_setWatches, ref received);
+            while (counted < _batch.Count) _overhead.Add(_batch[counted++].Operation);
+        }
         _frames.ReleaseIfLarge();
 
         batch = new RequestBatch([], _shapes, default, 0);
         if (_batch.Count > 0)
         {
             var summary = new BatchSummary(
-                _batch.Count, (int)(length - received.Length), Stopwatch.GetTimestamp(), _batch[^1].Xid, _lastOperation);
+                _batch.Count, (int)(length - received.Length), Stopwatch.GetTimestamp(), _batch[^1].Xid,
+                _lastOperation, _overhead.Bytes);
             batch = new RequestBatch([.. _batch], _shapes, summary, _restoredWatches);
             _batch.Clear();
+            _overhead.Reset();
             (_lastOperation, _restoredWatches) = (0, 0);
         }
         return end ?? BatchEnd.Full;

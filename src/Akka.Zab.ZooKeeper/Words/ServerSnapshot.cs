@@ -126,4 +126,7 @@ internal sealed record ServerConfiguration(
 
     /// <summary>False if a single server reports as a leader.</summary>
     public bool ReportsStandalone { get; init; } = true;
+
+    /// <summary>The size limit of an answer that lists paths, in bytes.</summary>
+    public long MaxListingBytes { get; init; } = long.MaxValue;
 }

@@ -32,6 +32,12 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     /// <summary>Whether something was added that is not taken yet.</summary>
     public bool HasResults => _count > 0;
 
+    /// <summary>The number of results and events that are not taken yet.</summary>
+    public int ResultCount => _count;
+
+    /// <summary>What <see cref="BuiltReplies"/> has counted for them.</summary>
+    public long BuiltBytes { get; set; }
+
     /// <summary>What the connection is known by: decides what it may read and what it is told.</summary>
     public Identities Who { get; set; } = who;
 
@@ -121,7 +127,7 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
         // A full buffer is given away; one with room left is kept, for a session that gets single results often.
         if (_results.Length == _count) _results = [];
         else Array.Clear(_results, 0, _count);
-        _count = 0;
+        (_count, BuiltBytes) = (0, 0);
         return results;
     }
 }

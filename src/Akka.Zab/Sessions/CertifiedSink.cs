@@ -14,6 +14,10 @@ internal sealed class CertifiedSink(IClientSink inner, Func<bool> isSamePeer) : 
     private IActorRef _session = ActorRefs.Nobody;
     private bool _hasEnded;
 
+    public bool HasWindow => inner.HasWindow;
+
+    public void Offer(OutputBudget.Account account) => inner.Offer(account);
+
     public object? Admit(object message, IActorRef sender) => Continues() ? inner.Admit(message, sender) : null;
 
     public void Connected(Connected connected)

@@ -21,10 +21,21 @@ internal sealed class RefusalLog
             context.GetLogger().Warning("{0}", line);
     }
 
+    /// <summary>Logs that a connection ends because of <see cref="OutputBudget"/>.</summary>
+    public void NoteOverflow(SessionOpening client, long limit, IActorContext context)
+    {
+        var text = $"Session 0x{client.SessionId:x} from {ClientText.Address(client.Remote)} is disconnected: over "
+            + $"{Display.Bytes(limit)} of replies and events wait for clients, and it has the most of them. "
+            + "Make the client read faster or watch less, or give the server more memory.";
+        if (_limit.Admit(nameof(OutputOverflow), text, ClientText.Host(client.Remote)) is { } line)
+            context.GetLogger().Warning("{0}", line);
+    }
+
     private static string? Explain(ZabError error) => error switch
     {
         ZabError.SessionClosedRequireAuth => "it has no login of akka.zab.acl.required-schemes",
-        ZabError.AuthFailed => "its authentication scheme is unknown or off",
+        ZabError.AuthFailed =>
+            "its authentication scheme is unknown or off, or the names of its connection's logins exceed 64 KiB",
         ZabError.InvalidAcl => "its ACL is malformed, needs a login, or is open despite akka.zab.acl.deny-open",
         ZabError.MarshallingError => "it is malformed or too large (see max-request in reference.conf)",
         ZabError.ThrottledOp => "too many requests or bytes are in flight (akka.zab.max-outstanding-requests)",

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Dispatch;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
 
@@ -25,7 +26,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     // An incomplete message counts as activity of the client, but contains no request yet.
     private static readonly ClientRequests Nothing = new([]);
 
-    private readonly Queue<ClientOutput> _waiting = new();
+    private readonly OutputQueue _waiting = new();
     private readonly Queue<(long Number, long Bytes)> _inFlight = new();
     private IActorRef _session = ActorRefs.Nobody;
     private long _bytesInFlight;
@@ -35,6 +36,13 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     /// <summary>Paces long output, which the session and Akka.Remote's writer then encode on its thread.</summary>
     public SlowLane Lane { get; init; } = SlowLane.Replies;
+
+    public bool HasWindow => true;
+
+    // The most that is encoded at once beyond the window.
+    private long MaxBurst => _waiting.Account?.Limit ?? ClientLink.LongestReply;
+
+    public void Offer(OutputBudget.Account account) => _waiting.Account = account;
 
     public void Connected(Connected connected)
     {
@@ -55,7 +63,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     public void Deliver(ClientOutput[] outputs)
     {
         _costSinceEmpty = (_waiting.Count == 0 ? 0 : _costSinceEmpty) + ReplyCost.Of(outputs);
-        foreach (var output in outputs) _waiting.Enqueue(output);
+        _waiting.Add(outputs);
         SendOrAwaitTurn();
         if (_waiting.Count <= MaxWaiting) return;
         _waiting.Clear();
@@ -71,8 +79,8 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     public void Disconnected(DisconnectReason reason)
     {
-        // The client is waiting for the reply to its close, so the queue is flushed regardless of the window.
-        if (reason == DisconnectReason.Closed) SendWaiting(long.MaxValue);
+        // The client is waiting for the reply to its close, so the queue is flushed beyond the window.
+        if (reason == DisconnectReason.Closed) SendWaiting(_bytesInFlight + MaxBurst);
         else if (reason != DisconnectReason.MessageLost) SendWaiting(link.MaxInFlight);
         client.Tell(new Disconnected(reason) { Link = link.Id }, _session);
     }
@@ -116,10 +124,13 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     private void SendOrAwaitTurn()
     {
-        if (_awaitsTurn || _waiting.Count == 0 || _bytesInFlight >= link.MaxInFlight) return;
-        _awaitsTurn = _costSinceEmpty > ReplyCost.Short;
-        if (_awaitsTurn) Lane.Tell(_session, new SinkTurn());
-        else SendWaiting(link.MaxInFlight);
+        if (!_awaitsTurn && _waiting.Count > 0 && _bytesInFlight < link.MaxInFlight)
+        {
+            _awaitsTurn = _costSinceEmpty > ReplyCost.Short;
+            if (_awaitsTurn) Lane.Tell(_session, new SinkTurn());
+            else SendWaiting(link.MaxInFlight);
+        }
+        if (_bytesInFlight >= link.MaxInFlight) _waiting.WaitForClient();
     }
 
     private void SendWaiting(long window)
@@ -129,7 +140,9 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
         {
             outputs.Clear();
             var bytes = 0L;
-            while (bytes < Math.Min(ClientLink.Batch, window) && _waiting.TryDequeue(out var next)) outputs.Add(Portable(next, ref bytes));
+            while (bytes < Math.Min(ClientLink.Batch, window) && _waiting.Count > 0)
+                outputs.Add(Portable(_waiting.Dequeue(), ref bytes));
+            _waiting.Trim();
             _bytesInFlight += bytes;
             _bytesToConfirm += bytes;
             var message = new ClientOutputs([.. outputs])
@@ -147,6 +160,9 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     private ClientOutput Portable(ClientOutput output, ref long bytes)
     {
+        // A multi may read one znode many times, so only its reply can be larger than the tree.
+        if (output.Content is MultiReply multi && multi.Results.Sum(BytesOfTree) > MaxBurst)
+            output = output with { Content = new ErrorReply(ZabError.MarshallingError) };
         if (output.Content is Reply reply) output = output with { Content = PortableReply.Of(reply) };
         var size = link.Measure(output.Content);
         if (size > ClientLink.LongestReply)
@@ -157,4 +173,11 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
         bytes += size;
         return output;
     }
+
+    private static long BytesOfTree(Reply result) => result switch
+    {
+        DataReply read => read.Data?.Length ?? 0,
+        ChildrenReply { Names: ChildNames names } => names.SizedLength,
+        _ => 0,
+    };
 }

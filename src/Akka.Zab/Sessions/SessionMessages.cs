@@ -19,6 +19,9 @@ internal interface IClientSink
     /// <summary>True if the sink counts its client's requests itself; otherwise the session does.</summary>
     bool CountsRequests => false;
 
+    /// <summary>True for an Akka client in another process, which has agreed on a window of bytes in flight.</summary>
+    bool HasWindow => false;
+
     /// <summary>
     /// What a message for the session means: itself if it is from this client and all before it has come; null if it is from
     /// somebody else.
@@ -32,6 +35,11 @@ internal interface IClientSink
 
     /// <summary>Before <see cref="Connected"/>: by this it may answer reads itself. It need not.</summary>
     void Offer(DirectReads reads)
+    {
+    }
+
+    /// <summary>Before <see cref="Connected"/>, if it has a window: where the output beyond it is counted.</summary>
+    void Offer(OutputBudget.Account account)
     {
     }
 
@@ -51,6 +59,9 @@ internal interface IClientSink
     /// </summary>
     void Disconnected(DisconnectReason reason);
 }
+
+/// <summary>Budget to session: too much output waits, so the connection must end.</summary>
+internal sealed record OutputOverflow : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>Slow lane to session: its sink may encode long output now.</summary>
 internal sealed record SinkTurn : INoSerializationVerificationNeeded, IDeadLetterSuppression;

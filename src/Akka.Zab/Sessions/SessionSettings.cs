@@ -120,6 +120,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }
 
+    /// <summary>Bounds the replies and events that wait for the clients of all ports.</summary>
+    public OutputBudget Outputs { get; init; } = new();
+
     /// <summary>Bytes in flight between this server and one Akka client in another process; 0 for the protocol's default.</summary>
     public int AkkaWindow { get; init; }
 

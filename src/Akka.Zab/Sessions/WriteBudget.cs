@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Sessions;
@@ -20,14 +21,21 @@ internal sealed class WriteBudget(long limit)
     internal sealed class Account(WriteBudget budget)
     {
         private readonly Dictionary<long, int> _inFlight = [];
+        private long _bytes;
 
         /// <summary>Counts a write until <see cref="Release"/>. False if it has to be refused.</summary>
-        public bool TryTake(long requestId, WriteRequest write)
+        /// <param name="requestId">The request.</param>
+        /// <param name="write">The write.</param>
+        /// <param name="identityBytes">The identities that a follower forwards with it.</param>
+        public bool TryTake(long requestId, WriteRequest write, int identityBytes = 0)
         {
             var bytes = PendingWrites.SizeOf(write);
-            var isExempt = bytes <= SmallBytes && (_inFlight.Count == 0 || write is Delete or Sync or CloseSession);
+            var isExempt = write is CloseSession || (bytes <= SmallBytes
+                && (_inFlight.Count == 0 || (write is Delete or Sync && _bytes < ClientLink.Window)));
             if (!isExempt && Volatile.Read(ref budget._used) >= budget._limit) return false;
+            bytes += identityBytes;
             _inFlight[requestId] = bytes;
+            _bytes += bytes;
             Interlocked.Add(ref budget._used, bytes);
             return true;
         }
@@ -35,7 +43,9 @@ internal sealed class WriteBudget(long limit)
         /// <summary>Releases an answered request; ignores one that was not counted.</summary>
         public void Release(long requestId)
         {
-            if (_inFlight.Remove(requestId, out var bytes)) Interlocked.Add(ref budget._used, -bytes);
+            if (!_inFlight.Remove(requestId, out var bytes)) return;
+            _bytes -= bytes;
+            Interlocked.Add(ref budget._used, -bytes);
         }
 
         /// <summary>Releases all writes when the connection ends.</summary>

@@ -110,7 +110,7 @@ public sealed class AnySizeTests : IDisposable
         for (var i = 0; i < 5; i++)
             await owner.CreateAsync($"{root}/{i}{new string('e', 900_000)}", [], CreateMode.Ephemeral);
         for (var i = 0; i < 5; i++)
-            await owner.AddAuthAsync("digest", Encoding.ASCII.GetBytes($"{i}{new string('u', 900_000)}:password"));
+            await owner.AddAuthAsync("digest", Encoding.ASCII.GetBytes($"{i}{new string('u', 13_000)}:password"));
         await owner.SyncAsync();
         await owner.DisposeAsync();
         await client.SyncAsync();

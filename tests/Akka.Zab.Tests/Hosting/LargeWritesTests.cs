@@ -43,10 +43,10 @@ public sealed class LargeWritesTests : IDisposable
         foreach (var (id, server) in _ensemble.Servers)
         {
             await using var client = await ZabClient.ConnectAsync(server, []);
-            for (var i = 0; i < 5; i++)
-                await client.AddAuthAsync("digest", Encoding.ASCII.GetBytes($"{i}{new string('u', 8_000_000)}:password"));
-            var refused = await Assert.ThrowsAsync<ZabException>(
-                () => client.CreateAsync($"/{id}", [], acl: [new Acl(Permissions.All, "auth", "")]));
+            await client.AddAuthAsync("digest", Encoding.ASCII.GetBytes($"{new string('u', 50_000)}:password"));
+            var creates = Enumerable.Range(0, 800)
+                .Select(i => new Create($"/{id}-{i}", [], [new Acl(Permissions.All, "auth", "")]));
+            var refused = await Assert.ThrowsAnyAsync<ZabException>(() => client.MultiAsync([.. creates]));
             Assert.Equal(ZabError.MarshallingError, refused.Error);
             await using var other = await ZabClient.ConnectAsync(server, []);
             await other.CreateAsync($"/{id}", []);

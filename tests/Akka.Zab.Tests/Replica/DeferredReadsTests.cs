@@ -105,6 +105,22 @@ public class DeferredReadsTests : ActorTest
         Assert.Equal([Id(2, 1), Id(1, 1)], Drain().Select(result => result.RequestId));
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(3000, true)]
+    public void The_lists_that_are_built_at_once_before_a_write_have_a_limit_in_bytes(int pages, bool isThrottled)
+    {
+        Commit(new CreateTxn($"/{new string('n', 10_000)}", [], Acl.Open, 0, 301));
+        Read(1, [.. Enumerable.Repeat(Expensive["page"], pages), new GetData("/a")]);
+        Commit(new SetDataTxn("/a", [1], 1), Id(1, pages + 2));
+
+        var replies = Drain().ConvertAll(result => result.Content);
+        Assert.Equal(isThrottled, replies[pages - 1] is ErrorReply { Error: ZabError.ThrottledOp });
+        Assert.IsType<DataReply>(replies[pages]);
+        Read(1, Expensive["page"]);
+        Assert.IsType<ChildrenPageReply>(Assert.Single(Drain()).Content);
+    }
+
     private static long Id(int connection, int number) => RequestIds.Of(connection, (uint)number);
 
     private void Read(int connection, params ReadRequest[] reads) => _replica.Tell(

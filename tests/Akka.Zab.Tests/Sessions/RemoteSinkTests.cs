@@ -11,6 +11,8 @@ public sealed class RemoteSinkTests : ActorTest
     private readonly SlowLane _lane = new("manual", maxThreads: 0);
     private readonly ClientLink _link;
     private readonly CertifiedSink _sink;
+    private readonly OutputBudget _budget = new(32 << 20);
+    private readonly TaskCompletionSource _dropped = new();
     private bool _isSamePeer = true;
 
     public RemoteSinkTests()
@@ -18,6 +20,7 @@ public sealed class RemoteSinkTests : ActorTest
         _link = new ClientLink(1, ClientMessageRegistry.For(Sys), 1 << 20, 1 << 20);
         var remote = new RemoteSink(TestActor, ActorRefs.Nobody, _link, 1 << 20) { Lane = _lane };
         _sink = new CertifiedSink(remote, () => _isSamePeer);
+        _sink.Offer(new OutputBudget.Account(_budget, _dropped.SetResult));
         _sink.Connected(new Connected(1, [], 5000, ActorRefs.Nobody) { Window = 150_000 });
         ExpectMsg<Connected>();
     }
@@ -57,6 +60,58 @@ public sealed class RemoteSinkTests : ActorTest
         _sink.Disconnected(DisconnectReason.NotServing);
 
         Assert.Equal(sent, _link.Sent);
+    }
+
+    [Fact]
+    public async Task A_client_that_confirms_nothing_is_dropped_when_its_events_exceed_the_limit_in_bytes()
+    {
+        for (var i = 0; i < 1000; i++)
+            _sink.Deliver([new(-1, 1, new WatchEvent(WatchEventType.NodeCreated, new string('p', 20_000), 1))]);
+
+        await _dropped.Task.WaitAsync(Hang.Limit);
+        Assert.Equal(0, _budget.Used);
+    }
+
+    [Fact]
+    public void Output_counts_only_while_it_waits_for_the_client()
+    {
+        _sink.Deliver([Data(1, 10)]);
+        Assert.Equal(0, _budget.Used);
+        _sink.Deliver([Data(2, 200_000)]);
+        GiveTurns();
+        _sink.Deliver([Data(3, 10)]);
+        Assert.NotEqual(0, _budget.Used);
+
+        _sink.Admit(new ClientRequests([]) { Link = 1, Number = 1, Taken = 2 }, TestActor);
+
+        Assert.Equal((3, 0), (_link.Sent, _budget.Used));
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(100, true)]
+    public void A_multi_read_whose_encoding_would_exceed_the_limit_gets_an_error(int reads, bool isRefused)
+    {
+        var value = new DataReply(new byte[500_000], default);
+        var link = new ClientLink(1, ClientMessageRegistry.For(Sys), 1 << 20, 1 << 20);
+        var sink = new RemoteSink(TestActor, ActorRefs.Nobody, link, 1 << 20) { Lane = _lane };
+        sink.Offer(new OutputBudget.Account(_budget, _dropped.SetResult));
+
+        sink.Deliver([new(1, 1, new MultiReply([.. Enumerable.Repeat(value, reads)]))]);
+        sink.TakeTurn();
+
+        Assert.Equal(isRefused, ExpectMsg<ClientOutputs>().Outputs[0].Content is ErrorReply);
+    }
+
+    [Fact]
+    public void A_close_does_not_send_more_than_the_limit_at_once()
+    {
+        var read = Data(1, 1 << 20);
+        _sink.Deliver([.. Enumerable.Repeat(read, 1000)]);
+
+        _sink.Disconnected(DisconnectReason.Closed);
+
+        Assert.InRange(_link.Sent, 10, 40);
     }
 
     private static ClientOutput Data(int xid, int length) => new(xid, 1, new DataReply(new byte[length], default));

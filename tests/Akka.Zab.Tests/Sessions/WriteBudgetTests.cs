@@ -37,4 +37,20 @@ public class WriteBudgetTests
         Assert.True(_second.TryTake(3, new Delete("/a", -1)));
         Assert.True(_second.TryTake(4, new CloseSession()));
     }
+
+    [Fact]
+    public void Deletes_of_long_paths_pass_an_exhausted_budget_only_up_to_a_window()
+    {
+        var delete = new Delete(new string('p', 16_000), -1);
+
+        Assert.InRange(Enumerable.Range(1, 10_000).Count(id => _second.TryTake(id, delete)), 500, 600);
+    }
+
+    [Fact]
+    public void The_identities_that_are_forwarded_with_a_write_count()
+    {
+        _first.Release(1);
+
+        Assert.Equal(2, Enumerable.Range(1, 10).Count(id => _second.TryTake(id, Small, identityBytes: 60_000)));
+    }
 }

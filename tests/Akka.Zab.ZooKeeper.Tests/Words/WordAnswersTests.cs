@@ -340,6 +340,29 @@ public class WordAnswersTests
     }
 
     [Fact]
+    public void Lists_of_watches_replace_control_characters()
+    {
+        var server = Snapshot() with { Watches = [new WatchOfSession("/a\u001b[2J\n0x1", 1, 9)] };
+
+        Assert.Equal("0x9\n\t/a?[2J?0x1\n\n", WordAnswers.Answer(FourLetterWord.Wchc, server));
+        Assert.Equal("/a?[2J?0x1\n\t0x9\n\n", WordAnswers.Answer(FourLetterWord.Wchp, server));
+    }
+
+    [Fact]
+    public void A_list_that_would_repeat_a_long_path_beyond_the_limit_is_refused()
+    {
+        var path = new string('p', 1000);
+        var server = Snapshot() with
+        {
+            Configuration = Snapshot().Configuration with { MaxListingBytes = 5000 },
+            Watches = [.. Enumerable.Range(1, 10).Select(session => new WatchOfSession(path, session, session))],
+        };
+
+        Assert.StartsWith("The list would exceed", WordAnswers.Answer(FourLetterWord.Wchc, server));
+        Assert.StartsWith(path, WordAnswers.Answer(FourLetterWord.Wchp, server));
+    }
+
+    [Fact]
     public void Dirs_tells_the_bytes_of_snapshots_and_journal()
     {
         var folder = Directory.CreateTempSubdirectory();
