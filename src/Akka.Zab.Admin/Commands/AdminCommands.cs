@@ -71,6 +71,8 @@ internal static class AdminCommands
             return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
         var server = await port.DescribeAsync(command.Word).ConfigureAwait(false);
         if (server is null || (command.NeedsServing && !server.AnswersWords)) return WhileNotServing(command);
+        if (ListingLimit.Refusal(command.Word, server) is { } refusal)
+            return CommandAnswer.Of(StatusCodes.Status507InsufficientStorage, command.Name, refusal);
         var answer = CommandAnswer.Ok(command.Name);
         var json = answer.Json;
         command.Write(server with { Viewer = caller.AsViewer(context.Member.Settings) }, json);
@@ -101,10 +103,12 @@ internal static class AdminCommands
     public static CommandAnswer Shed(string body, ClientPort port)
     {
         const string name = "shed_connections";
+        // A parsed document takes many times the length of its text.
+        const int maxLength = 16 << 10;
         int percentage;
         try
         {
-            percentage = (int?)JsonNode.Parse(body)?["percentage"] ?? -1;
+            percentage = body.Length > maxLength ? -1 : (int?)JsonNode.Parse(body)?["percentage"] ?? -1;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException
             or OverflowException or ArgumentException)

@@ -22,17 +22,32 @@ internal static class AclJson
         writer.WriteEndArray();
     }
 
-    /// <summary>Reads a list of entries.</summary>
+    /// <summary>Reads the list of entries that starts at the current token.</summary>
     /// <exception cref="FormatException">The JSON is not a valid ACL; the message says why.</exception>
-    public static IReadOnlyList<Acl> Read(JsonElement acl) => acl.ValueKind == JsonValueKind.Array
-        ? [.. acl.EnumerateArray().Select(ReadEntry)]
-        : throw new FormatException("\"acl\" must be a list of {permissions, scheme, id}.");
-
-    private static Acl ReadEntry(JsonElement entry)
+    public static IReadOnlyList<Acl> Read(ref Utf8JsonReader json)
     {
-        string? text(string name) => entry.ValueKind == JsonValueKind.Object && entry.TryGetProperty(name, out var value)
-            && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
-        if (text("permissions") is not { } letters || text("scheme") is not { } scheme || text("id") is not { } id)
+        if (json.TokenType != JsonTokenType.StartArray)
+            throw new FormatException("\"acl\" must be a list of {permissions, scheme, id}.");
+        var acl = new List<Acl>();
+        while (json.Read() && json.TokenType != JsonTokenType.EndArray) acl.Add(ReadEntry(ref json));
+        return acl;
+    }
+
+    private static string? ReadText(ref Utf8JsonReader json) =>
+        json.Read() && json.TokenType == JsonTokenType.String ? json.GetString() : null;
+
+    private static Acl ReadEntry(ref Utf8JsonReader json)
+    {
+        string? letters = null, scheme = null, id = null;
+        var isObject = json.TokenType == JsonTokenType.StartObject;
+        while (isObject && json.Read() && json.TokenType == JsonTokenType.PropertyName)
+        {
+            if (json.ValueTextEquals("permissions"u8)) letters = ReadText(ref json);
+            else if (json.ValueTextEquals("scheme"u8)) scheme = ReadText(ref json);
+            else if (json.ValueTextEquals("id"u8)) id = ReadText(ref json);
+            json.Skip();
+        }
+        if (letters is null || scheme is null || id is null)
             throw new FormatException("An entry of \"acl\" must have permissions, scheme and id.");
         if (PermissionText.Parse(letters) is { } permissions) return new Acl(permissions, scheme, id);
         var unknown = letters.Except(PermissionText.ShellOrder).First();

@@ -41,6 +41,21 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    public async Task A_host_name_with_invalid_Punycode_is_a_bad_request()
+    {
+        await using var server = await AdminServer.StartAsync();
+
+        foreach (var path in (string[])["/znodes/", "/health", "/unknown"])
+        {
+            using var socket = new System.Net.Sockets.TcpClient();
+            await socket.ConnectAsync(IPAddress.Loopback, server.Address.Port);
+            await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: xn--\r\n\r\n"));
+            using var response = new StreamReader(socket.GetStream());
+            Assert.Equal("HTTP/1.1 400 Bad Request", await response.ReadLineAsync().WaitAsync(Hang.Limit));
+        }
+    }
+
+    [Fact]
     public async Task Forwarded_headers_admit_only_the_origin_of_a_listed_name()
     {
         await using var server = await StartAsync("akka.zab.admin.names = [ui.example]");
