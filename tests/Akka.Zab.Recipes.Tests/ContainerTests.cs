@@ -1,9 +1,10 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Recipes.Tests;
 
-/// <summary>Recipes that store lasting state in a znode which a lock below it has made a container.</summary>
+/// <summary>Lasting state in a znode which a lock below it has made a container.</summary>
 public class ContainerTests(ContainerTests.SweepingServer server) : IClassFixture<ContainerTests.SweepingServer>
 {
     public static TheoryData<string> Recipes => ["value", "counter", "barrier"];
@@ -20,6 +21,45 @@ public class ContainerTests(ContainerTests.SweepingServer server) : IClassFixtur
 
         Assert.Equal(["zab-keep"], (await zab.GetChildrenAsync("/orders/42")).Names);
         if (recipe == "counter") Assert.Equal(2, await new ZabCounter(zab, "/orders/42").GetAsync());
+    }
+
+    [Fact]
+    public async Task A_plain_write_outlasts_a_lock_below_it_until_its_data_is_cleared()
+    {
+        await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());
+        await using (await new ZabMultiLock(zab, ["/orders/42/lock", "/unused/42/lock"]).AcquireAsync())
+            await zab.SetOrCreateAsync("/orders/42", [7]);
+
+        await OneServer.UntilAsync(async () => await zab.ExistsAsync("/unused") is null);
+
+        Assert.Equal([7], (await zab.GetDataAsync("/orders/42")).Data);
+        await zab.SetDataAsync("/orders/42", []);
+        await OneServer.UntilAsync(async () => await zab.ExistsAsync("/orders") is null);
+    }
+
+    [Fact]
+    public async Task The_path_of_an_upgraded_lock_is_deleted()
+    {
+        await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());
+
+        await using (var reader = await new ZabSharedLock(zab, "/locks/42").AcquireUpgradeableAsync())
+            await reader.UpgradeAsync();
+
+        await OneServer.UntilAsync(async () => await zab.ExistsAsync("/locks") is null);
+    }
+
+    [Fact]
+    public async Task A_container_with_written_data_is_exported_as_persistent()
+    {
+        await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());
+        await using var hold = await new ZabMutex(zab, "/orders/42/lock").AcquireAsync();
+        await zab.SetDataAsync("/orders/42", [7]);
+
+        var export = await SubtreeExport.ReadAsync(zab, "/orders");
+
+        Assert.Equal(
+            [ZnodeType.Container, ZnodeType.Persistent, ZnodeType.Container],
+            export.Znodes.Take(3).Select(static znode => znode.Type));
     }
 
     [Fact]

@@ -16,6 +16,7 @@ public enum CreateMode
     EphemeralSequential = 3,
 
     /// <summary>Deleted by the ensemble some time after its last child was deleted.</summary>
+    /// <remarks>Akka.Zab's servers keep it while it has data that was written after its creation.</remarks>
     Container = 4,
 
     /// <summary>Persistent, deleted by the ensemble when childless and not modified for its time to live.</summary>

@@ -152,7 +152,8 @@ public sealed class SubtreeExport : IDisposable
         var type = znode.Mode switch
         {
             CreateMode.Ephemeral => ZnodeType.Ephemeral,
-            CreateMode.Container => ZnodeType.Container,
+            // An import creates a znode with its data, which would not keep a container.
+            CreateMode.Container when !WrittenContainer.Stays(znode.Stat.Version, znode.Data) => ZnodeType.Container,
             CreateMode.PersistentWithTtl => ZnodeType.TimeToLive,
             _ => ZnodeType.Persistent,
         };

@@ -59,7 +59,7 @@ public enum UndoReason
     /// <summary>Sequence numbers or versions may be handed out again.</summary>
     CounterBehind = 6,
 
-    /// <summary>The znode is restored as a container without a lasting child, which the servers delete again.</summary>
+    /// <summary>The znode is restored as a container without data or a lasting child, so it is deleted again.</summary>
     EmptyContainer = 7,
 }
 

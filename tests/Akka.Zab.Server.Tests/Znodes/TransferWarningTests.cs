@@ -41,7 +41,7 @@ public sealed class TransferWarningTests(ScriptServer server) : IClassFixture<Sc
     }
 
     [Theory]
-    [InlineData(CreateMode.Container, "\"persistent\"", "a", "is a container, but persistent in the file")]
+    [InlineData(CreateMode.Container, "\"persistent\"", "a", @"but persistent in the file\. It keeps its type\.")]
     [InlineData(CreateMode.Container, "\"persistent\"", "", "is a container, but persistent in the file")]
     [InlineData(CreateMode.Container, "\"unknown\"", "a", "is a container")]
     [InlineData(CreateMode.Persistent, "\"container\"", "a", "is persistent, but a container in the file")]
@@ -86,14 +86,13 @@ public sealed class TransferWarningTests(ScriptServer server) : IClassFixture<Sc
     }
 
     [Fact]
-    public async Task Without_a_history_it_warns_only_of_the_first_value_of_an_empty_znode()
+    public async Task Without_a_history_a_value_in_a_container_needs_no_warning()
     {
         await using var without = await AdminServer.StartAsync("akka.zab.history.retention = off");
         await using var zab = await ZabClient.ConnectAsync(without.Clients);
         await zab.CreateAsync(_root, [], CreateMode.Container);
 
-        Assert.Contains($"type of {_root} is unknown", await ImportAsync(without.Clients, Znode("a")));
-        Assert.Empty(await ImportAsync(without.Clients, Znode("b")));
+        Assert.Empty(await ImportAsync(without.Clients, Znode("a")));
 
         static string Znode(string text) =>
             $$"""{ "path": "/file", "type": "persistent", "text": "{{text}}", {{Open}} }""";

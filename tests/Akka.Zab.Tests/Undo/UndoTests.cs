@@ -45,6 +45,8 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         await _zab.CreateAsync($"{_root}/swept/lock/holder", [], CreateMode.Ephemeral);
         await _zab.CreatePathAsync($"{_root}/kept", CreateMode.Container);
         await CreateAsync("/kept/child");
+        await _zab.CreatePathAsync($"{_root}/order/42", CreateMode.Container);
+        await _zab.SetDataAsync($"{_root}/order/42", [7]);
         var then = await NowAsync();
         await _zab.DeleteAsync(_root, recursive: true);
 
@@ -52,6 +54,9 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
 
         Assert.Equal([$"{_root}/swept", $"{_root}/swept/lock"], plan.Warnings.Select(static note => note.Path));
         Assert.All(plan.Warnings, static note => Assert.Contains("delete it again", note.Message));
+        await _zab.ApplyUndoAsync(plan);
+        // The version is what makes the servers keep a container with data.
+        Assert.NotEqual(0, (await _zab.GetDataAsync($"{_root}/order/42")).Stat.Version);
     }
 
     [Fact]
