@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Tests;
@@ -26,6 +25,7 @@ public class SharedLockTests : ClientTestKit
         var upgrade = Join(3);
         // The reader waits for a writer, and is not in the way.
         Look(mine, $"exclusive-{Guid.Empty:N}-0000000001", $"shared-{Guid.Empty:N}-0000000002", upgrade);
+        ReadBeforeGrant(upgrade);
         Assert.IsType<Multi>(Sent().Operation);
         LetGo();
         Accept();
@@ -35,8 +35,8 @@ public class SharedLockTests : ClientTestKit
         Answer(requests, DoneReply.Instance, new SyncReply("/"));
         // It was done, and the writer has given up since: the reader is before him, and waits for him.
         requests = Receive(1);
-        Assert.Equal("/s", Assert.IsType<GetData>(requests[0].Operation).Path);
-        Answer(requests, new DataReply(Encoding.UTF8.GetBytes(upgrade), new Stat { ModifiedZxid = 9 }));
+        Assert.Equal(Line + upgrade, Assert.IsType<GetData>(requests[0].Operation).Path);
+        Answer(requests, new DataReply([1], new Stat { Version = 1, ModifiedZxid = 9 }));
         Assert.Equal(9, (await upgrading).FencingToken);
     }
 
@@ -52,18 +52,46 @@ public class SharedLockTests : ClientTestKit
         var upgrading = reading.UpgradeAsync();
         var upgrade = Join(1);
         Look(mine, upgrade);
+        ReadBeforeGrant(upgrade);
         Assert.IsType<Multi>(Sent().Operation);
         LetGo();
         Accept();
         Answer(Receive(2), DoneReply.Instance, new SyncReply("/"));
         Answer(Receive(1), new DataReply([], new Stat { ModifiedZxid = 4 }));
         Look(mine, upgrade);
+        ReadBeforeGrant(upgrade);
         var letting = Receive(1);
         var operations = Assert.IsType<Multi>(letting[0].Operation).Operations;
-        Assert.Equal(upgrade, Encoding.UTF8.GetString(Assert.IsType<SetData>(operations[2]).Data!));
+        Assert.Equal([100], Assert.IsType<SetData>(operations[2]).Data);
         var done = new StatReply(new Stat { ModifiedZxid = 8 });
-        Answer(letting, new MultiReply([DoneReply.Instance, DoneReply.Instance, done]));
+        Answer(letting, new MultiReply([done, DoneReply.Instance, done]));
         Assert.Equal(8, (await upgrading).FencingToken);
+    }
+
+    [Fact]
+    public async Task A_reader_queues_again_if_a_release_request_replaces_the_mark_before_its_watch_is_set()
+    {
+        // The upgrade may have lost its reply. Without the mark it then waits for the reader, which must not wait too.
+        var client = await ConnectWithLease();
+        var upgradeable = $"upgradeable-{Guid.Empty:N}-0000000000";
+        var upgrade = $"upgrading-{Guid.Empty:N}-0000000003";
+        var (queue, request) = (new DataReply([], new Stat { ModifiedZxid = 9 }), "__REVOKE__"u8.ToArray());
+        _ = new ZabSharedLock(client, "/s").AcquireSharedAsync();
+        var mine = Join(2);
+        Look(upgradeable, mine, upgrade);
+        Answer(Receive(1), queue);
+        Answer(Receive(1), new DataReply([1], new Stat { Version = 1 }));
+
+        var watching = Receive(1);
+        Assert.Equal(new GetData(Line + upgrade, Watch: true), watching[0].Operation);
+        Answer(watching, new DataReply(request, new Stat { Version = 2 }));
+
+        var requests = Receive(2);
+        Assert.IsType<RemoveWatches>(requests[0].Operation);
+        Answer(requests, DoneReply.Instance, new ChildrenReply([upgradeable, mine, upgrade], default));
+        Answer(Receive(1), queue);
+        Answer(Receive(1), new DataReply(request, new Stat { Version = 2 }));
+        Assert.Equal(Line + mine, Assert.IsType<Delete>(Sent().Operation).Path);
     }
 
     /// <summary>A sync extends the session lease, so that the client sends no renewal between the requests of a test.</summary>
@@ -84,6 +112,13 @@ public class SharedLockTests : ClientTestKit
         var path = $"{create.Path}{place:D10}";
         Answer(joining[..1], new CreatedReply(path, new Stat { CreatedZxid = 3 }));
         return path[Line.Length..];
+    }
+
+    private void ReadBeforeGrant(string upgrade)
+    {
+        var reads = Receive(2);
+        Assert.Equal([Line + upgrade, "/s"], reads.Select(static read => Assert.IsType<GetData>(read.Operation).Path));
+        Answer(reads, new DataReply([1], default), new DataReply([100], default));
     }
 
     private void Look(params string[] line)

@@ -10,7 +10,7 @@ public sealed class DataContractTests(Ensembles ensembles) : RecipeContract
     [
         // The znode is the recipe's state.
         "counter", "value", "ids", "presence", "barrier", "configuration", "configuration's update", "data stream",
-        // Released clients read the name of a granted upgrade there.
+        // An upgrade writes the data back, which raises its version. SharedLockDataTests checks the data.
         "upgrade",
     ];
 
