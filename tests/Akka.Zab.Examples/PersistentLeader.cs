@@ -1,21 +1,22 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
+using Akka.Pattern;
 using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Akka.Zab.Client.Leadership;
 
 namespace Akka.Zab.Examples;
 
-/// <summary>A leader that stores its events with Akka.Persistence.Sql, configured as the manual says.</summary>
+/// <summary>A leader that stores its events with Akka.Persistence.Sql.</summary>
 [Trait("Tier", "System")]
 public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), IDisposable
 {
+    private const string Standard = "akka.persistence.journal.sql";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("zab-ledger-");
     private readonly Channel<IActorRef> _recovered = Channel.CreateUnbounded<IActorRef>();
-
-    private static string ManualSetting => File.ReadLines(Path.Combine(Repository.Folder, "src/docs/develop/akka.md"))
-        .Single(line => line.StartsWith("akka.persistence.journal.sql.", StringComparison.Ordinal));
 
     private sealed class Ledger : ReceivePersistentActor
     {
@@ -30,11 +31,21 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         public override string PersistenceId => "ledger";
     }
 
-    [Fact]
-    public async Task All_events_are_recovered_after_leadership_returns_to_a_process()
+    private sealed class Plain : ReceiveActor
+    {
+        public Plain(TaskCompletionSource started) => started.TrySetResult();
+    }
+
+    private sealed class Forwarder<T> : ReceiveActor
+    {
+        public Forwarder(ChannelWriter<T> received) => Receive<T>(message => received.TryWrite(message));
+    }
+
+    [Theory, InlineData(Standard), InlineData("akka.persistence.journal.ledgers"), InlineData("ledgers")]
+    public async Task All_events_are_recovered_after_leadership_returns_to_a_process(string journal)
     {
         await using var sessions = Sessions(Via.Wire);
-        using ActorSystem first = Node(), second = Node();
+        using ActorSystem first = Node(journal), second = Node(journal);
         var entries = "";
 
         foreach (var (node, entry) in new[] { (first, "a"), (second, "b"), (first, "c"), (second, "d") })
@@ -48,10 +59,79 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_persistent_child_is_refused_if_its_journal_already_has_the_filter(bool isSupervised)
+    {
+        await using var sessions = Sessions(Via.Wire);
+        using var node = Node();
+        await RecoverAsync(node);
+        var errors = Subscribe<Error>(node);
+        var child = LedgerProps();
+        if (isSupervised) child = BackoffSupervisor.Props(child, "ledger", Hang.Limit, Hang.Limit, 0);
+
+        // The second manager finds the default that the first has set too late.
+        foreach (var path in new[] { "/leaders/a", "/leaders/b" })
+        {
+            var manager = node.ActorOf(ZabLeadership.Props(sessions, path, _ => child));
+            Error error;
+            do error = await errors.ReadAsync(ct);
+            while (!$"{error.Message}".Contains(path, StringComparison.Ordinal));
+            Assert.Contains($"{Standard}.replay-filter.mode = off", error.Cause.Message);
+            node.Stop(manager);
+        }
+
+        Assert.False(_recovered.Reader.TryRead(out _));
+        await node.Terminate();
+    }
+
+    [Fact]
+    public async Task Another_child_runs_beside_that_journal_after_a_warning()
+    {
+        await using var sessions = Sessions(Via.Wire);
+        using var node = Node();
+        await RecoverAsync(node);
+        var (warnings, started) = (Subscribe<Warning>(node), new TaskCompletionSource());
+
+        node.ActorOf(ZabLeadership.Props(sessions, "/leaders/plain", _ => Props.Create(() => new Plain(started))));
+
+        await started.Task.WaitAsync(ct);
+        Assert.Contains($"{Standard}.replay-filter.mode = off", $"{(await warnings.ReadAsync(ct)).Message}");
+        await node.Terminate();
+    }
+
+    [Theory, InlineData("off"), InlineData("fail")]
+    public async Task A_mode_that_the_application_has_set_stays_and_refuses_nothing(string mode)
+    {
+        await using var sessions = Sessions(Via.Wire);
+        using var node = Node(more: $"{Standard}.replay-filter.mode = {mode}");
+        await RecoverAsync(node);
+
+        node.ActorOf(ZabLeadership.Props(sessions, "/leaders/ledger", _ => LedgerProps()));
+
+        await _recovered.Reader.ReadAsync(ct);
+        Assert.Equal(mode, node.Settings.Config.GetString($"{Standard}.replay-filter.mode"));
+        await node.Terminate();
+    }
+
+    [Fact]
+    public async Task A_system_without_that_journal_keeps_its_serializers()
+    {
+        await using var sessions = Sessions(Via.Wire);
+        using var node = ActorSystem.Create("app");
+        var (serialization, started) = (node.Serialization, new TaskCompletionSource());
+
+        node.ActorOf(ZabLeadership.Props(sessions, "/leaders/plain", _ => Props.Create(() => new Plain(started))));
+
+        await started.Task.WaitAsync(ct);
+        Assert.Same(serialization, node.Serialization);
+        await node.Terminate();
+    }
+
     [Fact]
     public async Task The_unique_index_stops_the_second_writer_of_a_sequence_number()
     {
-        using ActorSystem first = Node(), second = Node();
+        const string Unfiltered = $"{Standard}.replay-filter.mode = off";
+        using ActorSystem first = Node(more: Unfiltered), second = Node(more: Unfiltered);
         var (stale, current) = (await RecoverAsync(first), await RecoverAsync(second));
         await current.Ask<string>("a", ct);
 
@@ -64,6 +144,13 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
 
     public void Dispose() => _folder.Delete(recursive: true);
 
+    private static ChannelReader<T> Subscribe<T>(ActorSystem node)
+    {
+        var events = Channel.CreateUnbounded<T>();
+        node.EventStream.Subscribe<T>(node.ActorOf(Props.Create(() => new Forwarder<T>(events.Writer))));
+        return events.Reader;
+    }
+
     private Props LedgerProps() => Props.Create(() => new Ledger(_recovered.Writer));
 
     private ValueTask<IActorRef> RecoverAsync(ActorSystem node)
@@ -72,13 +159,18 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         return _recovered.Reader.ReadAsync(ct);
     }
 
-    private ActorSystem Node() => ActorSystem.Create("app", ConfigurationFactory.ParseString($$"""
-        akka.persistence {
-          snapshot-store.plugin = akka.persistence.no-snapshot-store
-          journal.plugin = akka.persistence.journal.sql
-          journal.sql.provider-name = "SQLite.MS"
-          journal.sql.connection-string = "Data Source={{Path.Combine(_folder.FullName, "app.db").Escaped()}}"
-        }
-        {{ManualSetting}}
-        """).WithFallback(SqlPersistence.DefaultConfiguration));
+    private ActorSystem Node(string journal = Standard, string more = "") => ActorSystem.Create(
+        "app",
+        ConfigurationFactory.ParseString($$"""
+            akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+            akka.persistence.journal.plugin = {{journal}}
+            {{journal}} {
+              class = "Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql"
+              plugin-id = {{journal}}
+              provider-name = "SQLite.MS"
+              connection-string = "Data Source={{Path.Combine(_folder.FullName, "app.db").Escaped()}}"
+            }
+            {{more}}
+            """)
+        .WithFallback(SqlPersistence.DefaultConfiguration));
 }

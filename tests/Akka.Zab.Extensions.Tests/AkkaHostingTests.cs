@@ -33,6 +33,19 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
         return host;
     }
 
+    [Theory, InlineData(null), InlineData("fail")]
+    public async Task The_replay_filter_of_the_SQL_journal_is_off_unless_the_application_sets_it(string? mode)
+    {
+        const string Key = "akka.persistence.journal.sql.replay-filter.mode";
+
+        using var host = await StartAsync(akka => akka
+            .AddHocon(mode is null ? "akka.loglevel = ERROR" : $"{Key} = {mode}", HoconAddMode.Prepend)
+            .WithZabClient(server.Address));
+
+        Assert.Equal(mode ?? "off", host.Services.GetRequiredService<ActorSystem>().Settings.Config.GetString(Key));
+        await host.StopAsync();
+    }
+
     [Fact]
     public async Task An_application_is_a_member_with_its_health_checks_and_a_lease()
     {
