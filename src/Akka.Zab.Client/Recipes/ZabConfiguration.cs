@@ -8,6 +8,7 @@ namespace Akka.Zab.Client.Recipes;
 /// Shared settings: a JSON document in a znode, of which each client keeps an up-to-date copy. The copy survives
 /// reconnects, and an invalid document leaves it unchanged.
 /// </summary>
+/// <remarks>Names of properties are read in any case, as <c>IConfiguration</c> does. Of two, the last counts.</remarks>
 /// <typeparam name="T">
 /// The document's type. Prefer an immutable record, because all readers share the instance.
 /// </typeparam>
@@ -100,8 +101,19 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// </param>
     /// <param name="cancellation">Cancels the wait; the change may still be applied.</param>
     /// <returns>The settings that were written. <see cref="Current"/> is updated asynchronously.</returns>
-    /// <remarks>One session's updates take turns, as in <see cref="ZabValue.UpdateAsync"/>.</remarks>
+    /// <remarks>
+    /// <para>
+    /// Fields that <typeparamref name="T"/> lacks are kept at every depth, unless their object is removed, gets another
+    /// derived type, or has a converter or extension data. In a list, they follow an unchanged element to its new
+    /// index, and stay with a changed one at its index. To delete such a field, write the znode.
+    /// </para>
+    /// <para>One session's updates take turns, as in <see cref="ZabValue.UpdateAsync"/>.</para>
+    /// </remarks>
     /// <exception cref="JsonException">The stored document is invalid.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The update changes an element with such fields and also moves it or changes the length of its list, or replaces
+    /// it in that way. Nothing was written; make those changes in separate updates.
+    /// </exception>
     /// <exception cref="ConnectionLossException">
     /// The connection was lost and others have since changed the settings, so the outcome is unknown. Read them to
     /// decide whether to retry.
@@ -119,7 +131,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
             data =>
             {
                 changed = change(Read(data));
-                return JsonSerializer.SerializeToUtf8Bytes(changed, _json);
+                return UnknownFields.Keep(Respell(data), JsonSerializer.SerializeToUtf8Bytes(changed, _json), _json);
             },
             cancellation).ConfigureAwait(false);
         return changed!;
@@ -156,5 +168,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     }
 
     private T? Read(byte[]? data) =>
-        ZnodeText.Json(data) is { Length: > 0 } json ? JsonSerializer.Deserialize(json, _json) : null;
+        Respell(data) is { Length: > 0 } json ? JsonSerializer.Deserialize(json, _json) : null;
+
+    private byte[] Respell(byte[]? data) => PropertyNames.Respell(ZnodeText.Json(data).ToArray(), _json);
 }
