@@ -2,9 +2,24 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>The cost of the values of a subtree, which are built again after each change.</summary>
+/// <summary>The values of a subtree, which are built again after each change.</summary>
 public class ConfigurationValuesTests
 {
+    [Theory]
+    [InlineData("/config/Mail/Limit", "/config/mail/limit")]
+    [InlineData("/config/mail/limit", "/config/Mail/Limit")]
+    [InlineData("/config/Mail:Limit", "/config/Mail/Limit")]
+    public void Of_two_znodes_with_one_key_the_latest_write_wins(string earlier, string later)
+    {
+        var tree = new SortedDictionary<string, CachedZnode>(StringComparer.Ordinal)
+        {
+            [earlier] = new([.. "100"u8], CreatedZxid: 2, ModifiedZxid: 2, Version: 0),
+            [later] = new([.. "5"u8], CreatedZxid: 1, ModifiedZxid: 3, Version: 1),
+        };
+
+        Assert.Equal("5", Assert.Single(ConfigurationValues.OfSubtree("/config", tree)).Value);
+    }
+
     [Fact]
     public void A_key_costs_little_more_than_its_name_and_value()
     {

@@ -15,7 +15,7 @@ internal static class ConfigurationValues
         AllowTrailingCommas = true,
     };
 
-    /// <summary>The values of a subtree.</summary>
+    /// <summary>The values of a subtree. Keys ignore case; of two znodes with one key, the later write wins.</summary>
     /// <param name="root">Its root, which is no value itself.</param>
     /// <param name="tree">Its znodes by path, in ordinal order.</param>
     public static Dictionary<string, string?> OfSubtree(string root, IReadOnlyDictionary<string, CachedZnode> tree)
@@ -24,16 +24,25 @@ internal static class ConfigurationValues
         var sections = new HashSet<string>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
         var znodes = tree.Where(static pair => !pair.Key.EndsWith($"/{LastingZnode.Keeper}", StringComparison.Ordinal));
         foreach (var (path, _) in znodes) sections.Add(path.AsSpan(0, path.LastIndexOf('/')));
-        foreach (var (path, znode) in znodes)
-        {
-            if (path.Length <= root.Length) continue;
-            if (znode.Data is not { Length: > 0 } && sections.Contains(path)) continue;
-            var key = string.Create(
-                path.Length - root.Length - 1, path,
-                static (chars, path) => path.AsSpan(^chars.Length).Replace(chars, '/', ':'));
-            values[key] = ZnodeText.Read(znode.Data);
-        }
+        // Sorting is only worth its cost where two znodes have one key.
+        if (Fill(znodes) > values.Count) Fill(znodes.OrderBy(static pair => pair.Value.ModifiedZxid));
         return values;
+
+        int Fill(IEnumerable<KeyValuePair<string, CachedZnode>> inOrder)
+        {
+            var count = 0;
+            foreach (var (path, znode) in inOrder)
+            {
+                if (path.Length <= root.Length) continue;
+                if (znode.Data is not { Length: > 0 } && sections.Contains(path)) continue;
+                var key = string.Create(
+                    path.Length - root.Length - 1, path,
+                    static (chars, path) => path.AsSpan(^chars.Length).Replace(chars, '/', ':'));
+                values[key] = ZnodeText.Read(znode.Data);
+                count++;
+            }
+            return count;
+        }
     }
 
     /// <summary>The values of a JSON document.</summary>
