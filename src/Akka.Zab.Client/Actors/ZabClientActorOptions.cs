@@ -10,8 +10,9 @@ public sealed record ZabClientActorOptions
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The maximum number of unanswered requests, at least 1. Further ones fail immediately with <see cref="ThrottledException"/>.
-    /// Default 10,000.
+    /// The limit of unanswered requests, at least 1. Default 10,000. At the limit, a request fails immediately with
+    /// <see cref="ThrottledException"/> if its sender already has 1% of the limit unanswered, and at least one. All
+    /// calls of <c>Ask</c> and all requests without a sender count as one sender.
     /// </summary>
     public int MaxPendingRequests { get; init; } = 10_000;
 
