@@ -132,6 +132,7 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
 
     [Theory]
     [InlineData("""{ "id": "a", "address": "http://a:80" }""")]
+    [InlineData("""{ "address": "http://a:8080", "port": 8080, "sslPort": 8443 }""")]
     [InlineData("""{ "address": "http://a:80", "weight": null, "metadata": { "zone": null } }""")]
     [InlineData("""{ "Id": "a", "Address": "http://a:80", "metadata": null, /* by hand */ }""")]
     public async Task An_instance_written_by_hand_has_the_defaults(string json)
@@ -151,6 +152,10 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
     [InlineData("""{ "id": "bad", "address": null, "healthy": true }""", true)]
     [InlineData("""{ "id": "bad", "address": "http://bad", "weight": "much" }""", true)]
     [InlineData("""{ "id": "bad", "address": "http://bad" }""", false)]
+    [InlineData("""{ "name": "orders", "id": "bad", "address": "10.0.0.2", "port": 8080, "sslPort": null }""", true)]
+    [InlineData("""{ "address": "fe80::1", "port": null, "sslPort": 8443 }""", true)]
+    [InlineData("""{ "address": "http://bad", "port": 8080 }""", true)]
+    [InlineData("""{ "address": "bad", "port": null, "sslPort": null }""", true)]
     public async Task A_bad_entry_is_logged_and_hides_no_other(string json, bool isReadable)
     {
         var zab = await LoggingClientAsync();
@@ -161,6 +166,17 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
         Assert.Equal("good", Assert.Single(await registry.GetInstancesAsync("orders", Patient)).Id);
         Assert.Equal("good", Assert.Single(await registry.WatchAsync("orders", Patient).FirstAsync()).Id);
         Assert.Contains("/s/orders/bad", Assert.Single(_log));
+    }
+
+    [Fact]
+    public async Task A_registered_address_need_not_be_absolute()
+    {
+        var registry = new ZabServiceRegistry(await Client(Via.Wire), "/s");
+        var address = new Uri("10.0.0.1:9092", UriKind.Relative);
+
+        await using var registration = await registry.RegisterAsync("orders", new ServiceInstance("a", address));
+
+        Assert.Equal(address, Assert.Single(await registry.GetInstancesAsync("orders", Patient)).Address);
     }
 
     [Fact]

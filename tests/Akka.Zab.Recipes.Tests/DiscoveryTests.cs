@@ -46,6 +46,38 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
     }
 
     [Theory, MemberData(nameof(All))]
+    public async Task A_lookup_finds_the_service_in_any_case(Via via)
+    {
+        var root = await ensembles.RootAsync(via);
+        await using var zab = await ensembles.ConnectAsync(via, root);
+        var (registry, method) = (new ZabServiceRegistry(zab, "/services"), Method(via, root));
+        Assert.Empty((await method.Lookup("ORDERS", Patience)).Addresses);
+        var first = await registry.RegisterAsync("Orders", Instance("b", "http://b:80"));
+        await using var other = await registry.RegisterAsync("Orders2", Instance("c", "http://c:80"));
+        await zab.SyncAsync();
+
+        await FindsAsync(method, "ORDERS", "b:80");
+        Assert.Equal([new Target("b", 80)], (await method.Lookup("orders", Patience)).Addresses);
+        await using var second = await registry.RegisterAsync("orders", Instance("a", "http://a:80"));
+        await FindsAsync(method, "ORDERS", "a:80", "b:80");
+        await first.DisposeAsync();
+        await FindsAsync(method, "orders", "a:80");
+    }
+
+    [Theory, InlineData("/services"), InlineData("/services/ORDERS")]
+    public async Task A_lookup_needs_permission_only_for_its_own_spelling(string unreadable)
+    {
+        var root = await ensembles.RootAsync(Via.Wire);
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, root);
+        await using var instance = await new ZabServiceRegistry(zab, "/services")
+            .RegisterAsync("orders", Instance("a", "http://a:80"));
+        await zab.CreatePathAsync(unreadable);
+        await zab.SetAclAsync(unreadable, [new Acl(Permissions.Delete, "world", "anyone")]);
+
+        await FindsAsync(Method(Via.Wire, root), "orders", "a:80");
+    }
+
+    [Theory, MemberData(nameof(All))]
     public async Task A_node_lists_itself_and_is_taken_off_the_list_when_it_shuts_down(Via via)
     {
         var root = await ensembles.RootAsync(via);
@@ -114,6 +146,7 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
         Assert.Equal([new("h1", 80), new("h2"), new("h3", 80)], Targets.Of(new Lookup("s"), instances));
         Assert.Equal([new("h1", 81)], Targets.Of(new Lookup("s", "admin"), instances));
         Assert.Equal([new("h1", 80), new("h2")], Targets.Of(new Lookup("s", null, "tcp"), instances));
+        Assert.Equal([new("h1", 81)], Targets.Of(new Lookup("s", "Admin", "TCP"), instances));
         Assert.Equal([new Target("::1", 80, IPAddress.IPv6Loopback)],
             Targets.Of(new Lookup("s"), [instances[3] with { Healthy = true }]));
     }

@@ -28,13 +28,17 @@ internal static class Targets
     }
 
     private static bool Speaks(ServiceInstance instance, string? protocol) =>
-        string.IsNullOrEmpty(protocol) || !instance.Metadata.TryGetValue(Protocol, out var spoken) || spoken == protocol;
+        string.IsNullOrEmpty(protocol) || MetadataOf(instance, Protocol) is not { } spoken
+        || spoken.Equals(protocol, StringComparison.OrdinalIgnoreCase);
+
+    private static string? MetadataOf(ServiceInstance instance, string key) => instance.Metadata.GetValueOrDefault(key)
+        ?? instance.Metadata.FirstOrDefault(entry => entry.Key.Equals(key, StringComparison.OrdinalIgnoreCase)).Value;
 
     /// <summary>The port; 0 if the address has none, null if there is none of that name.</summary>
     private static int? PortOf(ServiceInstance instance, string? name)
     {
         if (string.IsNullOrEmpty(name)) return Math.Max(0, instance.Address.Port);
-        return instance.Metadata.TryGetValue(PortPrefix + name, out var text)
+        return MetadataOf(instance, PortPrefix + name) is { } text
             && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             && port is > 0 and <= IPEndPoint.MaxPort
                 ? port

@@ -30,7 +30,7 @@ namespace Akka.Zab.Client.Discovery;
 /// <remarks>
 /// A lookup returns the healthy instances, ordered by id. A port name selects the instances that have <c>port.NAME</c>
 /// in their metadata; without one, the port of the address is returned. A protocol excludes the instances whose
-/// <c>protocol</c> metadata names a different one.
+/// <c>protocol</c> metadata names a different one. The names of services, ports and protocols ignore case.
 /// <para>
 /// The first lookup of a service reads it and sets watches. Later lookups are answered from that cache, also while the
 /// servers are unreachable for longer than the session timeout. An unknown service yields an empty result. A lookup
@@ -92,7 +92,7 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     }
 
     private WatchedService Watch(string service) => new(
-        new SessionSource(_sessions), zab => new ZabServiceRegistry(zab, _path).WatchAsync(service, _stop.Token),
+        new SessionSource(_sessions), zab => new ServiceSpellings(zab, _path, service).WatchAsync(_stop.Token),
         failure => _log.Warning("The service {0} cannot be read; retrying: {1}", service, failure.Message),
         _stop.Token);
 

@@ -23,7 +23,17 @@ public sealed record ServiceInstance(string Id, Uri Address)
 
 /// <summary>A registry entry as it is stored. One that was written by hand may omit anything.</summary>
 internal sealed record StoredInstance(
-    string? Id, Uri? Address, double? Weight, Dictionary<string, string?>? Metadata, bool? Healthy);
+    string? Id, Uri? Address, double? Weight, Dictionary<string, string?>? Metadata, bool? Healthy, int? Port,
+    int? SslPort)
+{
+    /// <summary>
+    /// False for a host without its scheme or its port, as in an entry of Curator's service discovery. A registration,
+    /// which always states its health, may have any address.
+    /// </summary>
+    public bool HasWholeAddress => Port is null && SslPort is null
+        ? Address?.IsAbsoluteUri == true || Healthy is not null
+        : Address?.IsAbsoluteUri == true && (Address.Port == Port || Address.Port == SslPort);
+}
 
 [JsonSerializable(typeof(ServiceInstance))]
 [JsonSerializable(typeof(StoredInstance))]

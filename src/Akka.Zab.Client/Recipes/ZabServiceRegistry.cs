@@ -97,7 +97,8 @@ public sealed class ZabServiceRegistry
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
     /// <remarks>
-    /// An entry that was written by hand needs only an address. An invalid or unreadable one is logged and left out.
+    /// An entry that was written by hand needs only an absolute address. An invalid or unreadable one is logged and
+    /// left out. So is an entry of Curator's service discovery, whose address lacks the scheme and the port.
     /// </remarks>
     /// <param name="service">The service.</param>
     /// <param name="cancellation">Cancels the wait.</param>
@@ -157,7 +158,7 @@ public sealed class ZabServiceRegistry
         // Lookups are frequent, so each entry is logged once.
         var entry = PathOf(_path, service, name);
         if (_ignored.Count < MaxLoggedEntries && _ignored.TryAdd(entry, true))
-            _source.Warn($"{entry} is ignored: it is unreadable, or is not JSON with an address.");
+            _source.Warn($"{entry} is ignored: it is unreadable, or is not JSON with an address like http://host:80.");
     }
 
     /// <summary>Parses an instance's znode, whose name is the default id; null if it is not an instance.</summary>
@@ -172,7 +173,7 @@ public sealed class ZabServiceRegistry
         {
             return null;
         }
-        if (stored?.Address is null || !double.IsFinite(stored.Weight ?? 1)) return null;
+        if (stored?.Address is null || !stored.HasWholeAddress || !double.IsFinite(stored.Weight ?? 1)) return null;
         return new ServiceInstance(stored.Id ?? name, stored.Address)
         {
             Weight = stored.Weight ?? 1,

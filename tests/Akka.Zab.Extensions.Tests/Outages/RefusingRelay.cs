@@ -26,6 +26,13 @@ internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRel
         Refuse(OpCode.GetChildren, OpCode.GetChildren2);
     }
 
+    /// <summary>Fails a lookup's listing. The registry's comes first, and may be unreadable.</summary>
+    public void RefuseListingOfService()
+    {
+        _left = error == ZabError.NoAuth ? 2 : 1;
+        Refuse(OpCode.GetChildren, OpCode.GetChildren2);
+    }
+
     protected override (Filter Request, Filter Reply) Open(long session)
     {
         var (refusedXids, isExpired) = (new ConcurrentBag<int>(), false);

@@ -85,7 +85,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     public async Task DiscoveryAsync()
     {
-        relay.Refuse(OpCode.GetChildren, OpCode.GetChildren2);
+        relay.RefuseListingOfService();
         var config = ConfigurationFactory.ParseString($"path = /x, connect-string = \"{Address}\"");
         var discovery = new ZabServiceDiscovery((ExtendedActorSystem)server.System, config);
         await discovery.Lookup(new Lookup("a"), Hang.Limit);
