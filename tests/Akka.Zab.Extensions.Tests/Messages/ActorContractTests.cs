@@ -49,8 +49,7 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
 
         var covered = ActorUses.All.Values.SelectMany(static use => use.Covers.Append(use.Confirmation.Name));
 
-        // The client actor refuses SetWatches.
-        Assert.Equal([nameof(SetWatches)], messages.Select(static type => type.Name).Concat(methods).Except(covered));
+        Assert.Empty(messages.Select(static type => type.Name).Concat(methods).Except(covered));
 
         static bool IsRecord(Type type) => type.GetMethod("<Clone>$") is not null;
     }
