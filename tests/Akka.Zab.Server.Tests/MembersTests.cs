@@ -193,7 +193,7 @@ public class MembersTests
         using var folder = new TestFolder();
         var file = Path.Combine(folder, "members.cfg");
         var lines = $"# production, since May\r\n  ! all\r\n{await ZabAsync(0, ["members", "list", .. session])}";
-        await File.WriteAllTextAsync(file, lines, new UnicodeEncoding(bigEndian: false, byteOrderMark: false));
+        await File.WriteAllTextAsync(file, lines, Encoding.Unicode);
         Assert.Contains("server.3=", await ZabAsync(0, ["members", "set", file, .. session]));
         await File.WriteAllTextAsync(file, $"# members\n\nssl.keyStore.password=hunter2\n{lines}");
         var refusal = await ZabAsync(1, ["members", "set", file, .. session]);
