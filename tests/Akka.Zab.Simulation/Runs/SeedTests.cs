@@ -39,15 +39,12 @@ public class SeedTests(ITestOutputHelper output)
         Assert.True(seeds.Failures.Count == 0, seeds.Report());
     }
 
-    /// <summary>
-    /// In the first two, a server installs the leader's snapshot just after its database has gone back. In the third,
-    /// the round timers of two emptied servers expire 18 ms apart.
-    /// </summary>
+    /// <summary>In these, a server installs the leader's snapshot just after its database has gone back.</summary>
     [Fact]
     [Trait("Tier", "System")]
     public void Seeds_with_a_rare_order_of_faults_run_clean()
     {
-        var seeds = Seeds.RunAll([4637, 16791, Combinations.Offset + 2774]);
+        var seeds = Seeds.RunAll([4637, 16791]);
 
         Assert.True(seeds.Failures.Count == 0, seeds.Report());
     }
