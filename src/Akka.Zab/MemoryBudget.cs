@@ -43,6 +43,12 @@ internal sealed record MemoryBudget(long Available, int Members)
     /// <summary>Requests, or replies, in flight of one Akka client in another process. A single one may be larger.</summary>
     public int AkkaWindow => (int)Math.Clamp(Available / 512, 256 << 10, ClientLink.Window);
 
+    /// <summary>The number of Akka clients in other processes, at about the cost of a ZooKeeper client.</summary>
+    public long MaxAkkaConnections => Available / (32 << 10);
+
+    /// <summary>The number of open console pages.</summary>
+    public int MaxConsolePages => (int)Math.Clamp(Available / (4 * MiB), 16, 1000);
+
     /// <summary>Replies and events that wait for slow clients.</summary>
     public long MaxWaitingOutput => Available / 6;
 

@@ -1,10 +1,11 @@
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
 /// <summary>
-/// Estimates the memory that the server builds for a reply or an event, in bytes. Data and whole lists of children do
-/// not count, because a reply only references them in the tree.
+/// Estimates the memory that the server builds for a reply or an event, in bytes. Long values and whole lists of
+/// children do not count, because a reply only references them in the tree.
 /// </summary>
 internal static class OutputSize
 {
@@ -16,6 +17,7 @@ internal static class OutputSize
 
     public static long Of(IZabMessage content) => Message + content switch
     {
+        DataReply { Data.Length: <= ZnodeHead.MaxDataBytes and var copied } => copied,
         DataReply or StatReply => 0,
         WatchEvent fired => Of(fired.Path),
         CreatedReply created => Of(created.Path),

@@ -11,7 +11,11 @@ namespace Akka.Zab.Sessions;
 /// <param name="limit">
 /// In bytes. The oldest delivery of the largest connection is exempt, so that a reply of any size can be sent.
 /// </param>
-internal sealed class OutputBudget(long limit = 32 << 20)
+/// <param name="maxTree">
+/// The memory limit of the tree. The values in waiting replies may exceed it by <paramref name="limit"/>, which only
+/// replaced values can cause.
+/// </param>
+internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.MaxValue)
 {
     // An array's header with its places in the queues, and one of its elements.
     private const int ArrayBytes = 64, SlotBytes = 24;
@@ -23,6 +27,7 @@ internal sealed class OutputBudget(long limit = 32 << 20)
 
     // All watchers get the same object, so an event counts once, until its last holder has sent it.
     private readonly Dictionary<WatchEvent, int> _events = new(ReferenceEqualityComparer.Instance);
+    private readonly WaitingValues _values = new();
     private long _used;
 
     /// <summary>The limit in bytes.</summary>
@@ -30,6 +35,8 @@ internal sealed class OutputBudget(long limit = 32 << 20)
 
     /// <summary>The bytes that are counted.</summary>
     public long Used => Volatile.Read(ref _used);
+
+    private bool HasTooManyValues => _values.Bytes - limit > maxTree;
 
     private Delivery Take(ClientOutput[] outputs)
     {
@@ -46,12 +53,14 @@ internal sealed class OutputBudget(long limit = 32 << 20)
             if (CollectionsMarshal.GetValueRefOrAddDefault(_events, fired, out _)++ == 0) _used += bytes;
         }
         _used += own;
+        _values.Add(outputs);
         return new Delivery(outputs, own, own + shared);
     }
 
     private void Return(in Delivery delivery)
     {
         _used -= delivery.OwnBytes;
+        _values.Remove(delivery.Outputs);
         if (delivery.Bytes == delivery.OwnBytes) return;
         foreach (ref readonly var output in delivery.Outputs.AsSpan())
         {
@@ -89,6 +98,7 @@ internal sealed class OutputBudget(long limit = 32 << 20)
                 (_deliveries ??= new()).Enqueue(delivery);
                 _bytes += delivery.Bytes;
                 DropLargest();
+                if (budget.HasTooManyValues) DropHoldersOfValues();
             }
         }
 
@@ -121,11 +131,27 @@ internal sealed class OutputBudget(long limit = 32 << 20)
             {
                 var largest = budget._holders.MaxBy(static holder => holder._bytes)!;
                 if (budget._used - largest._deliveries!.Peek().Bytes <= Limit) return;
-                largest._isDropped = true;
-                largest.Clear();
-                // The caller may hold its connection's lock, and must not take another's.
-                ThreadPool.UnsafeQueueUserWorkItem(static drop => drop(), largest._onDrop, preferLocal: false);
+                largest.Drop();
             }
+        }
+
+        private void DropHoldersOfValues()
+        {
+            foreach (var holder in budget._holders.OrderByDescending(static each => each.ShareOfValues()).ToArray())
+            {
+                if (!budget.HasTooManyValues) return;
+                holder.Drop();
+            }
+        }
+
+        private double ShareOfValues() => _deliveries!.Sum(delivery => budget._values.ShareOf(delivery.Outputs));
+
+        private void Drop()
+        {
+            _isDropped = true;
+            Clear();
+            // The caller may hold its connection's lock, and must not take another's.
+            ThreadPool.UnsafeQueueUserWorkItem(static drop => drop(), _onDrop, preferLocal: false);
         }
     }
 }

@@ -17,12 +17,19 @@ internal sealed class ReadWindow
     private Dictionary<long, long>? _inFlight;
     private long _bytes;
 
+    /// <summary>True once a read was refused.</summary>
+    public bool WasExceeded { get; private set; }
+
     /// <summary>Counts a read until <see cref="Release"/>. False if it has to be refused.</summary>
     public bool TryTake(long requestId, ReadRequest read)
     {
         var bytes = SizeOf(read);
         if (bytes <= SmallBytes) return true;
-        if (_bytes >= ClientLink.Window) return false;
+        if (_bytes >= ClientLink.Window)
+        {
+            WasExceeded = true;
+            return false;
+        }
         (_inFlight ??= [])[requestId] = bytes;
         _bytes += bytes;
         return true;
@@ -36,7 +43,7 @@ internal sealed class ReadWindow
 
     private static long SizeOf(ReadRequest read) => read switch
     {
-        // Clients ignore an error in its reply, and would lose their watches.
+        // Clients send all their watches at once, whatever the window, so these have a budget of their own.
         SetWatches => 0,
         MultiRead multi => multi.Operations.Sum(SizeOf),
         PinnedRead pinned => SizeOf(pinned.Reads),

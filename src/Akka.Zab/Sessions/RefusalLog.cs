@@ -31,6 +31,16 @@ internal sealed class RefusalLog
             context.GetLogger().Warning("{0}", line);
     }
 
+    /// <summary>Logs that a connection ends because of <see cref="SessionSettings.AkkaRestores"/>.</summary>
+    public void NoteRestoreOverflow(SessionOpening client, IActorContext context)
+    {
+        var text = $"Session 0x{client.SessionId:x} from {ClientText.Address(client.Remote)} is disconnected: the "
+            + "watches that Akka clients are restoring at once exceed akka.zab.memory.max-watches. The client will "
+            + "try again. If this lasts, watch less, or give the server more memory.";
+        if (_limit.Admit(nameof(SetWatches), text, ClientText.Host(client.Remote)) is { } line)
+            context.GetLogger().Warning("{0}", line);
+    }
+
     private static string? Explain(ZabError error) => error switch
     {
         ZabError.SessionClosedRequireAuth => "it has no login of akka.zab.acl.required-schemes",

@@ -95,6 +95,8 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
                 return Join(part);
             case ClientRequests requests when requests.Link == link.Id:
                 if (!link.Accepts(requests.Number)) return new ReleaseClient(DisconnectReason.MessageLost);
+                // Confirming output in advance would open the window for a client that does not read.
+                if (requests.Taken > link.Sent) return new ReleaseClient(DisconnectReason.ProtocolError);
                 Acknowledge(requests.Taken);
                 return requests;
             case Detach detach when detach.Link == link.Id:

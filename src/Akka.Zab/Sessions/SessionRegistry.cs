@@ -38,6 +38,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private readonly SessionIds _ids;
     private readonly Dictionary<IActorRef, Client> _clients = [];
     private readonly HashSet<int> _connections = [];
+    private readonly HashSet<IActorRef> _remoteAkkaClients = [];
     private readonly Dictionary<long, IActorRef> _established = [];
     private readonly RecentTouches _touched = new();
     private readonly Queue<(AttachClient Attach, long RefuseAtMs)> _held = [];
@@ -150,6 +151,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
 
     private void Attach(AttachClient attach)
     {
+        if (attach.Sink.HasWindow && RefuseIfFull(attach)) return;
         var request = attach.Request;
         _local.TryFind(request.SessionId, out var own);
         var admission = Admissions.Decide(
@@ -201,8 +203,24 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         Context.Watch(session);
         _clients.Add(session, new Client(connection));
         _connections.Add(connection);
+        if (attach.Sink.HasWindow) _remoteAkkaClients.Add(session);
         if (_log.IsDebugEnabled)
             _log.Debug("Client {0} asks for session 0x{1:x}.", attach.Remote, request.SessionId);
+    }
+
+    private bool RefuseIfFull(AttachClient attach)
+    {
+        var limit = _settings.MaxAkkaConnections;
+        // A client that reconnects may still be counted with its previous connection, and has a session to lose.
+        if (attach.Request.SessionId != 0) limit += limit / 8;
+        if (_remoteAkkaClients.Count + _held.Count < limit) return false;
+        _refusals.Warn(
+            nameof(SessionSettings.MaxAkkaConnections),
+            $"The client {attach.Remote} is refused: this server has reached its limit of {limit} Akka clients. "
+            + "Share one client in each process, or give the server more memory (akka.zab.memory.available).",
+            ClientText.Host(attach.Remote));
+        attach.Sink.Refused(DisconnectReason.NotServing);
+        return true;
     }
 
     /// <summary>
@@ -264,6 +282,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     {
         if (!_clients.Remove(session, out var client)) return;
         _connections.Remove(client.Connection);
+        _remoteAkkaClients.Remove(session);
         if (_established.TryGetValue(client.SessionId, out var current) && current.Equals(session))
             _established.Remove(client.SessionId);
     }

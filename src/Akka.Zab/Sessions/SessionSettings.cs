@@ -118,7 +118,13 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     public RefusalLog Refusals { get; } = new();
 
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
-    public WriteBudget? AkkaWrites { get; init; }
+    public InFlightBudget? AkkaWrites { get; init; }
+
+    /// <summary>Bounds the setWatches in flight of all Akka clients in other processes; null for no bound.</summary>
+    public InFlightBudget? AkkaRestores { get; init; }
+
+    /// <summary>The connections of Akka clients in other processes at which new sessions are refused.</summary>
+    public long MaxAkkaConnections { get; init; } = int.MaxValue;
 
     /// <summary>Bounds the replies and events that wait for the clients of all ports.</summary>
     public OutputBudget Outputs { get; init; } = new();

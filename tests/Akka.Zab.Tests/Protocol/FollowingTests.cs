@@ -282,6 +282,20 @@ public class FollowingTests : FollowerTest
     }
 
     [Fact]
+    public void Long_identities_are_forwarded_once_for_a_batch_and_do_not_fill_it()
+    {
+        Serve();
+        var who = Identities.Of([new Identity("digest", new string('u', Settings.MaxBatchBytes))]);
+
+        Tell(new SubmitWrites(
+            7, [.. Enumerable.Range(1, 10).Select(i => new NumberedWrite(i, new Delete("/a")))], who));
+
+        var batch = Assert.IsType<ForwardWrites>(Assert.Single(Told(Leader))).Bytes;
+        Assert.Equal(10, RequestCodec.Decode(batch, (_, request, _, _, _) => request).Count);
+        Assert.InRange(batch.Length, Settings.MaxBatchBytes, Settings.MaxBatchBytes + 1000);
+    }
+
+    [Fact]
     public void A_few_writes_wait_for_news_of_the_many_before_them()
     {
         Serve();

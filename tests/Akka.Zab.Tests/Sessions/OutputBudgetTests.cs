@@ -5,7 +5,7 @@ namespace Akka.Zab.Tests.Sessions;
 
 public sealed class OutputBudgetTests
 {
-    private readonly OutputBudget _budget = new(100_000);
+    private readonly OutputBudget _budget = new(100_000, maxTree: 1_000_000);
 
     [Fact]
     public async Task The_connection_with_the_most_output_is_dropped_whichever_exceeds_the_limit()
@@ -47,6 +47,51 @@ public sealed class OutputBudgetTests
         Assert.InRange(_budget.Used, 20_000, 21_000);
         second.Clear();
         Assert.Equal(0, _budget.Used);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_holder_of_replaced_values_is_dropped_and_not_the_readers_who_share_one(bool isMulti)
+    {
+        var value = new byte[400_000];
+        OutputBudget.Account[] readers = [Open(), Open(), Open()];
+        for (var i = 0; i < 30; i++) readers[i % 3].Add(Read(value, isMulti));
+        var ofReaders = _budget.Used;
+        var dropped = new TaskCompletionSource();
+        var stalled = new OutputBudget.Account(_budget, dropped.SetResult);
+
+        for (var i = 0; i < 8; i++) stalled.Add(Read(new byte[100_000], isMulti));
+
+        Assert.InRange(ofReaders, 30 * 100, 30 * 300);
+        Assert.Equal(ofReaders, _budget.Used);
+        await dropped.Task.WaitAsync(Hang.Limit);
+    }
+
+    [Fact]
+    public void A_slow_reader_may_read_a_whole_tree_again_and_again()
+    {
+        var reader = Open();
+        for (var round = 0; round < 3; round++)
+        {
+            for (var i = 0; i < 10; i++) reader.Add(Read(new byte[100_000]));
+            Assert.NotEqual(0, _budget.Used);
+            for (var i = 0; i < 10; i++) reader.RemoveOldest();
+        }
+    }
+
+    [Fact]
+    public void A_short_value_counts_with_its_reply_because_it_is_a_copy()
+    {
+        Open().Add(Read(new byte[256]));
+
+        Assert.InRange(_budget.Used, 400, 500);
+    }
+
+    private static ClientOutput[] Read(byte[] value, bool isMulti = false)
+    {
+        var reply = new DataReply(value, default);
+        return [new(1, 1, isMulti ? new MultiReply([reply]) : reply)];
     }
 
     private static ClientOutput[] Piece(int bytes) => [new(1, 1, new PieceReply(new byte[bytes], More: false))];

@@ -36,6 +36,19 @@ public sealed class RemoteSinkTests : ActorTest
         Assert.Equal(2, _link.Sent);
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void A_client_that_confirms_more_than_was_sent_is_disconnected(long taken, bool isDisconnected)
+    {
+        _sink.Deliver([Data(1, 10)]);
+        var requests = new ClientRequests([]) { Link = 1, Number = 1, Taken = taken };
+
+        var admitted = _sink.Admit(requests, TestActor);
+
+        Assert.Equal<object?>(isDisconnected ? new ReleaseClient(DisconnectReason.ProtocolError) : requests, admitted);
+    }
+
     [Fact]
     public void A_long_reply_and_those_after_it_wait_for_a_turn()
     {

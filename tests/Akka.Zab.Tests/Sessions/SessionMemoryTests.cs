@@ -85,6 +85,63 @@ public sealed class SessionMemoryTests : ActorTest
         Assert.Equal(DisconnectReason.MessageLost, _client.FishForMessage<Disconnected>(_ => true).Reason);
     }
 
+    [Fact]
+    public void A_remote_client_that_reads_beyond_its_window_is_disconnected_after_its_replies()
+    {
+        var session = ConnectRemote();
+
+        var reads = SendRemote(session, 1, new Exists(new string('p', 50_000)), count: 200);
+        Answer(session, reads);
+
+        Assert.Equal(DisconnectReason.ProtocolError, _client.FishForMessage<Disconnected>(_ => true).Reason);
+    }
+
+    [Fact]
+    public void Watches_in_flight_may_exceed_the_window_but_not_the_budget_of_all_connections()
+    {
+        _settings = _settings with { AkkaRestores = new InFlightBudget(20 << 20) };
+        var (first, second) = (ConnectRemote(), ConnectRemote());
+        var mebibyte = new SetWatches(0, [], [.. Enumerable.Repeat(new string('/', 496), 1024)], []);
+
+        var ordinary = SendRemote(first, 1, mebibyte, count: 19);
+        var excessive = SendRemote(second, 1, mebibyte, count: 19);
+        Assert.Equal((19, 8), (ordinary.Length, excessive.Length));
+
+        Answer(second, excessive);
+        Assert.Equal(8, _client.ExpectMsg<ClientOutputs>().Outputs.Length);
+        Assert.Equal(DisconnectReason.NotServing, _client.ExpectMsg<Disconnected>().Reason);
+        Answer(first, ordinary);
+        Assert.Equal(19, SendRemote(first, 2, mebibyte, count: 19).Length);
+    }
+
+    [Fact]
+    public void A_connection_that_ends_releases_its_watches_in_flight()
+    {
+        _settings = _settings with { AkkaRestores = new InFlightBudget(20 << 20) };
+        var (first, second) = (ConnectRemote(), ConnectRemote());
+        var mebibyte = new SetWatches(0, [], [.. Enumerable.Repeat(new string('/', 496), 1024)], []);
+        SendRemote(first, 1, mebibyte, count: 19);
+
+        Watch(first);
+        first.Tell(new ClientGone());
+        ExpectTerminated(first);
+
+        Assert.Equal(19, SendRemote(second, 1, mebibyte, count: 19).Length);
+    }
+
+    private IActorRef ConnectRemote() => Connect(new RemoteSink(
+        _client, ActorRefs.Nobody, new ClientLink(1, ClientMessageRegistry.For(Sys), 1 << 20, 1 << 20), 1 << 20));
+
+    private NumberedRead[] SendRemote(IActorRef session, long number, Request request, int count)
+    {
+        NumberedRequest[] requests = [.. Enumerable.Range(1, count).Select(xid => new NumberedRequest(xid, request))];
+        session.Tell(new ClientRequests(requests) { Link = 1, Number = number }, _client);
+        return _replica.FishForMessage<SubmitReads>(_ => true).Reads;
+    }
+
+    private static void Answer(IActorRef session, NumberedRead[] reads) => session.Tell(
+        new SessionResults([.. reads.Select(read => new SessionResult(read.RequestId, 5, DoneReply.Instance))]));
+
     private IActorRef Connect(IClientSink? sink = null)
     {
         var secret = new byte[16];

@@ -1,4 +1,6 @@
 using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Tests.Settings;
 
@@ -10,6 +12,28 @@ public class MemorySettingsTests
 
     [Fact]
     public void With_little_memory_all_sizes_shrink() => Assert.Equal([36, 24, 6, 24, 3, 12, 24], MiBOf(Read("memory.available = 192MiB")));
+
+    [Fact]
+    public void The_limits_of_clients_follow_the_memory()
+    {
+        var sessions = Read("memory.available = 192MiB").Sessions;
+        Assert.Equal(6144, sessions.MaxAkkaConnections);
+
+        // The tree has 36 MiB, waiting output 32 MiB, and the watches 72 MiB.
+        var reader = new OutputBudget.Account(sessions.Outputs, static () => { });
+        reader.Add([new(1, 1, new DataReply(new byte[68 << 20], default))]);
+        Assert.NotEqual(0, sessions.Outputs.Used);
+        reader.Add([new(2, 1, new DataReply(new byte[1000], default))]);
+        Assert.Equal(0, sessions.Outputs.Used);
+
+        var restores = new InFlightBudget.Account(sessions.AkkaRestores!);
+        var mebibyte = new SetWatches(0, [.. Enumerable.Repeat(new string('/', 496), 1024)], [], []);
+        for (var i = 1; i <= 72; i++)
+        {
+            restores.Add(i, mebibyte);
+            Assert.Equal(i == 72, restores.IsOverdrawn);
+        }
+    }
 
     [Fact]
     public void With_plenty_of_memory_the_buffers_have_their_largest_sizes() =>

@@ -3,17 +3,17 @@ using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Tests.Sessions;
 
-public class WriteBudgetTests
+public class InFlightBudgetTests
 {
     private static readonly SetData Large = new("/a", new byte[100_000], -1);
     private static readonly SetData Small = new("/a", [1], -1);
 
-    private readonly WriteBudget.Account _first;
-    private readonly WriteBudget.Account _second;
+    private readonly InFlightBudget.Account _first;
+    private readonly InFlightBudget.Account _second;
 
-    public WriteBudgetTests()
+    public InFlightBudgetTests()
     {
-        var budget = new WriteBudget(100_000);
+        var budget = new InFlightBudget(100_000);
         (_first, _second) = (new(budget), new(budget));
         Assert.True(_first.TryTake(1, Large));
     }
