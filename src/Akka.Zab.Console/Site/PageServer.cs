@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MudBlazor;
@@ -27,12 +28,15 @@ internal sealed class PageServer : IAsyncDisposable
 
     private readonly WebApplication _web;
     private readonly ForwardingServer _server;
+    private readonly PageLimit _pages;
 
-    private PageServer(WebApplication web, ForwardingServer server) => (_web, _server) = (web, server);
+    private PageServer(WebApplication web, ForwardingServer server, PageLimit pages) =>
+        (_web, _server, _pages) = (web, server, pages);
 
     public static async Task<PageServer> StartAsync(PortContext context, Recorder recorder)
     {
         var server = new ForwardingServer();
+        var pages = new PageLimit(context.Member.Settings.Memory.MaxConsolePages);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Logging.AddProvider(new AkkaLog(context.Log)).SetMinimumLevel(LogLevel.Warning)
             .AddFilter("Microsoft.AspNetCore.DataProtection", LogLevel.Error)
@@ -47,7 +51,11 @@ internal sealed class PageServer : IAsyncDisposable
         {
             circuits.DisconnectedCircuitRetentionPeriod = TimeSpan.FromSeconds(30);
             circuits.DisconnectedCircuitMaxRetained = 20;
-        }).AddHubOptions(static hub => hub.MaximumReceiveMessageSize = MaxMessageBytes);
+        }).AddHubOptions(hub =>
+        {
+            hub.MaximumReceiveMessageSize = MaxMessageBytes;
+            hub.AddFilter(pages);
+        });
         // At the top, a notification would cover the page's buttons.
         services.AddMudServices(static mud => mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomCenter);
         services.AddSingleton(new SharedBoards(TimeProvider.System));
@@ -57,11 +65,13 @@ internal sealed class PageServer : IAsyncDisposable
         web.UseAntiforgery();
         web.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         await web.StartAsync().ConfigureAwait(false);
-        return new PageServer(web, server);
+        return new PageServer(web, server, pages);
     }
 
     public Task ForwardAsync(HttpContext http)
     {
+        if (_pages.Refusal is { } refusal && !http.Request.Path.StartsWithSegments("/_blazor"))
+            return http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, refusal);
         // A proxy may forward the short form with which a page closes in chunks, without a length.
         if (http.Request.HasFormContentType
             && http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
