@@ -362,6 +362,19 @@ public class WordAnswersTests
         Assert.StartsWith(path, WordAnswers.Answer(FourLetterWord.Wchp, server));
     }
 
+    [Theory]
+    [InlineData(34, "SessionTracker dump:")]
+    [InlineData(33, "The list would exceed")]
+    public void Dump_is_refused_if_its_ephemeral_znodes_exceed_the_limit(int limit, string start)
+    {
+        var server = WithTree(ServerRole.Leading) with
+        {
+            Configuration = Snapshot().Configuration with { MaxListingBytes = limit },
+        };
+
+        Assert.StartsWith(start, WordAnswers.Answer(FourLetterWord.Dump, server));
+    }
+
     [Fact]
     public void Dirs_tells_the_bytes_of_snapshots_and_journal()
     {
