@@ -93,6 +93,12 @@ internal sealed class LeaseMachine(ILeaseHost host)
         if (_phase == Phase.Lost) Delete();
     }
 
+    /// <summary>Repeats a refused delete, unless the owner has asked for the lease again.</summary>
+    public void OnRetryDue()
+    {
+        if (_phase == Phase.Free) Delete();
+    }
+
     private static void Complete(List<TaskCompletionSource<bool>> calls, bool result, Exception? error = null)
     {
         foreach (var call in calls)
