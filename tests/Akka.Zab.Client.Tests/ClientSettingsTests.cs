@@ -91,6 +91,12 @@ public class ClientSettingsTests
         "tls.enabled = on",
         "akka.zab.client.tls.enabled must be off with transport = akka, where akka.remote.dot-netty.tcp encrypts, not on.")]
     [InlineData(
+        "tls.authorities = ca.pem",
+        "akka.zab.client.tls.enabled must be off with transport = akka, where akka.remote.dot-netty.tcp encrypts*")]
+    [InlineData(
+        "transport = wire, servers = [a], tls.certificate = \"/none.p12\"",
+        "akka.zab.client.tls.certificate: /none.p12 cannot be read: *")]
+    [InlineData(
         "transport = wire, servers = [a], tls { enabled = on, authorities = \"/none.pem\" }",
         "akka.zab.client.tls.authorities: /none.pem cannot be read: *")]
     [InlineData(

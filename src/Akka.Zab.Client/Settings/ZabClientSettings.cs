@@ -168,7 +168,8 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
 
     private static ZabTlsOptions? ReadTls(SettingsReader reader, bool wire, object owner)
     {
-        if (!reader.Flag("tls.enabled")) return null;
+        var namesFiles = reader.Text("tls.authorities").Length > 0 || reader.Text("tls.certificate").Length > 0;
+        if (!(reader.Is("tls.enabled", "auto") ? namesFiles : reader.Flag("tls.enabled"))) return null;
         if (!wire)
             throw reader.Wrong("tls.enabled", "off with transport = akka, where akka.remote.dot-netty.tcp encrypts");
         var host = reader.Text("tls.host");
