@@ -63,6 +63,8 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
     [InlineData("{'Store':{'kind':'disk','Sync':1}}", "{'Limit':2,'Store':{'kind':'disk','Sync':1}}")]
     [InlineData("{'Window':{'Hours':1,'Zone':'Z'}}", "{'Limit':2,'Window':{'Hours':1,'Zone':'Z'}}")]
     [InlineData("{'Limit':1, /* by hand */ 'Tags':[1,],}", "{'Limit':2,'Tags':[1]}")]
+    [InlineData("{'Paused':false,'Paused':true}", "{'Limit':2,'Paused':true}")]
+    [InlineData("{'Relay':{'Host':'a','Tls':1},'relay':{'Host':'b'}}", "{'Limit':2,'Relay':{'Host':'b'}}")]
     public async Task An_update_keeps_the_fields_that_its_type_lacks(string stored, string expected)
     {
         await using var mail = await StartAsync(stored);
