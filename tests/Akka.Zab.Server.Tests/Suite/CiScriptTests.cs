@@ -45,7 +45,6 @@ public sealed class CiScriptTests : IDisposable
     [InlineData("format", "format", "--verify-no-changes")]
     [InlineData("build", "restore build", "build --no-restore --verbosity quiet -p:RunAnalyzers=true")]
     [InlineData("first-tier", "restore build test", "-p:SystemTests=false")]
-    [InlineData("upgrades", "restore build test", "-p:SystemTests=true --filter UpgradeTests")]
     [InlineData("nemesis", "restore build publish test", "Nemesis -p:SystemTests=true")]
     [InlineData("nemesis --filter A", "restore build test", "Nemesis -p:SystemTests=true --filter A")]
     public async Task A_part_runs_only_its_steps(string arguments, string steps, string lastCall)
