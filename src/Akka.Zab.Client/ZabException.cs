@@ -74,8 +74,8 @@ public class ZabException : Exception
             ZabError.NoNode => "The znode does not exist.",
             ZabError.NodeExists => "The znode exists already.",
             ZabError.SystemError =>
-                "The server refused the write: the tree is at its memory limit. Delete znodes, or give the servers "
-                + "more memory. A single server also refuses writes while its data files are missing: see zab status.",
+                "The server refused the write: either the tree is at its memory limit, or the data files of a single "
+                + "server are missing. 'zab status' says which, and what to do.",
             ZabError.QuotaExceeded => QuotaDetails.Refusal,
             ZabError.ThrottledOp => "More requests are in flight than the server allows. This one was not executed.",
             ZabError.NotEmpty => "The znode has children.",

@@ -57,7 +57,8 @@ internal sealed record ServerCondition
     {
         DataDeleted => "A restart loses the journal and the tree there, so first save the data with zab backup FILE. "
             + "In an ensemble, then restart one server at a time, and let it catch up. A single server refuses writes "
-            + "meanwhile. After the backup, stop it, run zab restore FILE --config SETTINGS, and start it.",
+            + "meanwhile. After the backup, stop it, move its data folder away, run zab restore FILE --config "
+            + "SETTINGS, and start it.",
         RuntimeReplaced => "The old version is still running. Restart one server at a time to use the new one.",
         DataInMemory => "Stop one server at a time, move its data folder to a disk, and set akka.zab.data-dir, or "
             + $"dataDir in a zoo.cfg. If the data may be lost, set the environment variable {InMemorySwitch}=on.",

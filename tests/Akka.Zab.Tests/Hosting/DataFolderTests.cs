@@ -100,7 +100,8 @@ public sealed class DataFolderTests : IDisposable
 
         // SQLite resolves links, and a Mac's temporary folder is behind one.
         Assert.Equal(
-            $"The file {RealPath.Of(path)} holds the data of server {owner}, but akka.zab.server-id is {server}.",
+            $"The file {RealPath.Of(path)} holds the data of server {owner}, but akka.zab.server-id is {server}. "
+                + "Correct that setting, or move the data folder away if this server is to start without data.",
             Assert.Throws<ConfigurationException>(() => DataOwner.Verify(path, server)).Message);
         Insert(connectionString, DataOwner.PersistenceId(server));
         DataOwner.Verify(path, server);

@@ -110,7 +110,7 @@ internal sealed class RestoreCommand
     private static LoadedBackup Load(string path, HistoryPoint? at)
     {
         const string hint = "To continue with all its data, put it in place and run 'zab begin'. "
-            + "To restore an earlier point of its history, add --at.";
+            + "To restore the latest point of its history, name its folder 'history'. For an earlier one, add --at.";
         var backup = SourceCommand.TreeAt(path, at, hint);
         StoppedServer.RequireWorkingMemory();
         SourceCommand.Warn(backup.Warnings);

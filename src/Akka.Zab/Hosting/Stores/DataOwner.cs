@@ -57,7 +57,8 @@ internal static class DataOwner
         }
 
         return owner is null ? false : throw new ConfigurationException(
-            $"The file {connection.DataSource} holds the data of server {owner}, but akka.zab.server-id is {serverId}.");
+            $"The file {connection.DataSource} holds the data of server {owner}, but akka.zab.server-id is {serverId}. "
+            + "Correct that setting, or move the data folder away if this server is to start without data.");
     }
 
     /// <summary>The server whose rows an open file holds; null if it has none.</summary>
