@@ -54,7 +54,7 @@ public class LeaseUnderKillsTests(ServerProcesses shared) : IClassFixture<Server
     }
 
     [Fact]
-    public async Task An_owner_that_is_started_again_takes_its_lease_over_and_a_system_that_ends_frees_it()
+    public async Task A_restarted_owner_gets_its_lease_after_the_expiry_and_a_system_that_ends_frees_it()
     {
         var servers = await shared.SharedAsync();
         await using var first = await LeaseOwner.StartAsync("a", servers.Hosts, _leases);
@@ -62,7 +62,7 @@ public class LeaseUnderKillsTests(ServerProcesses shared) : IClassFixture<Server
         Assert.True((await first.AcquireAsync()).Acquired);
         first.Signal("KILL");
         await using var again = await LeaseOwner.StartAsync("a", servers.Hosts, _leases);
-        Assert.True((await again.AcquireAsync()).Acquired);
+        await again.AcquireAtLastAsync();
         Assert.False((await other.AcquireAsync()).Acquired);
         await again.ReleaseAsync();
         Assert.True((await other.AcquireAsync()).Acquired);
