@@ -51,7 +51,8 @@ public sealed class FixtureSettingsTests : IDisposable
     [InlineData("akka.zab { tick-time = 100ms, failover-after = 5s }")]
     [InlineData("akka.zab.sync-limit = 10", "akka.zab.sync-limit", "PeerSettings.Failover")]
     [InlineData("akka.zab.digest-interval = off", "akka.zab.digest-interval", "PeerSettings.DigestInterval")]
-    [InlineData("akka.zab.single-server-wait = 0s", "akka.zab.single-server-wait")]
+    [InlineData(
+        "akka.zab.single-server-wait = 0s", "akka.zab.single-server-wait", "PeerSettings.IsSingleServerWaitAuto")]
     [InlineData("akka.cluster.split-brain-resolver.down-all-when-unstable = off",
         "akka.cluster.split-brain-resolver.down-all-when-unstable")]
     public void The_comparison_finds_what_is_switched_off(string settings, params string[] expected) =>

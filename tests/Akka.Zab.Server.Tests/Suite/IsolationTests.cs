@@ -5,7 +5,9 @@ namespace Akka.Zab.Server.Tests.Suite;
 public sealed class IsolationTests
 {
     [Theory]
-    [InlineData("SetEnvironmentVariable", "Akka.Zab.Nemesis/Program.cs", "Akka.Zab.Testing/EnvironmentVariable.cs")]
+    [InlineData(
+        "SetEnvironmentVariable", "Akka.Zab.Nemesis/Program.cs", "Akka.Zab.Testing/EnvironmentVariable.cs",
+        "Shared/TestProcess.cs")]
     [InlineData("ClearAllPools")]
     public void Only_the_listed_files_call(string method, params string[] allowed)
     {
