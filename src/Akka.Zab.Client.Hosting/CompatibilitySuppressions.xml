@@ -1,0 +1,18 @@
+﻿<?xml version="1.0" encoding="utf-8"?>
+<!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
+<Suppressions xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xmlns:xsd="http://www.w3.org/2001/XMLSchema">
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Hosting.ZabFSharpHostingExtensions</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Hosting.ZabClientHostingExtensions.WithZabDiscovery(Akka.Hosting.AkkaConfigurationBuilder)</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+</Suppressions>

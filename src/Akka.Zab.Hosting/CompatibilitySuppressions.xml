@@ -1,0 +1,53 @@
+﻿<?xml version="1.0" encoding="utf-8"?>
+<!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
+<Suppressions xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xmlns:xsd="http://www.w3.org/2001/XMLSchema">
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Hosting.ZabClientActorHostingExtensions</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Hosting.ZabDiscoveryOptions</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Hosting.ZabLeaseOption</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Hosting.ZabSource</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabClient(Akka.Hosting.AkkaConfigurationBuilder,System.String,System.Nullable{System.TimeSpan})</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabDiscovery(Akka.Hosting.AkkaConfigurationBuilder,System.Action{Akka.Zab.Hosting.ZabDiscoveryOptions})</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabSeedNodes(Akka.Hosting.AkkaConfigurationBuilder,System.String)</Target>
+    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+</Suppressions>
