@@ -33,8 +33,23 @@ public sealed class MovedFolderTests : IDisposable
         Assert.Empty((await client.GetDataAsync("/before", ReadConsistency.Linearizable)).Data!);
         Assert.True(await client.BackupAsync(new MemoryStream()) > 0);
 
-        Directory.Move(moved, data);
+        await Poll.UntilAsync(() => TryMoveBack(moved, data), Hang.Limit);
 
         await client.CreateAsync("/lost", []);
+    }
+
+    /// <summary>The history creates its missing folder again, at any time.</summary>
+    private static bool TryMoveBack(string moved, string data)
+    {
+        try
+        {
+            if (Directory.Exists(data)) Directory.Move(data, $"{data}-{Guid.NewGuid():N}");
+            Directory.Move(moved, data);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 }
