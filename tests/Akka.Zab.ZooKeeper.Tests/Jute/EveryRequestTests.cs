@@ -23,8 +23,11 @@ public class EveryRequestTests
     [Fact]
     public void Every_request_type_has_a_sample()
     {
+        // Only the session sends these, so they are not public.
+        Type[] ofSession = [typeof(CloseSession), typeof(Ping), typeof(Refused), typeof(SaslLogin), typeof(SetWatches)];
         var kinds = typeof(Request).Assembly.GetTypes()
-            .Where(type => type.IsSubclassOf(typeof(Request)) && type is { IsAbstract: false, IsPublic: true });
+            .Where(type => type.IsSubclassOf(typeof(Request)) && type is { IsAbstract: false, IsPublic: true })
+            .Concat(ofSession);
         Assert.Equal(
             kinds.Select(type => type.Name).Order(), RequestSamples.All.Select(request => request.GetType().Name).Order());
     }
