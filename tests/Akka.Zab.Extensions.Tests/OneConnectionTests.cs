@@ -66,7 +66,7 @@ public sealed class OneConnectionTests(OneServer server)
             Assert.NotNull(await zab.ExistsAsync(path));
             Assert.Null(await configured.ExistsAsync(path));
         }
-        if (redirected == "never") Assert.Throws<ArgumentException>(() => ensemble.ClientsOf(system));
+        Assert.NotEmpty(ensemble.ClientsOf(system));
         await host.StopAsync();
     }
 

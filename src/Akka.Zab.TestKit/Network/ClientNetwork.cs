@@ -50,13 +50,16 @@ internal sealed class ClientNetwork : IDisposable
     /// <exception cref="ArgumentException">The session has never connected through this proxy.</exception>
     public void ThrowIfUnknown(long session)
     {
-        lock (_lock)
-        {
-            if (_known.Contains(session)) return;
-        }
+        if (IsKnown(session)) return;
         throw new ArgumentException(
             $"Session 0x{session:x} did not connect to this ensemble at {string.Join(',', Addresses)}. "
             + "It belongs to another ensemble, or uses Akka messages. Connect the client to ConnectionString.");
+    }
+
+    /// <summary>True if the session has connected through this proxy.</summary>
+    public bool IsKnown(long session)
+    {
+        lock (_lock) return _known.Contains(session);
     }
 
     public bool IsIsolated(long session)

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using Akka.Actor;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.TestKit;
@@ -17,7 +15,6 @@ internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : ID
 
     private readonly Lock _lock = new();
     private readonly List<ZabClient> _clients = [];
-    private readonly ConditionalWeakTable<ZabClient, ActorSystem> _systems = [];
     private bool _isDisposed;
 
     public async Task<ZabClient> ConnectAsync(string connectionString, ZabClientOptions? options, CancellationToken cancellationToken)
@@ -26,14 +23,12 @@ internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : ID
         if (options.RetryPause == Defaults.RetryPause && options.MaxRetryPause == Defaults.MaxRetryPause)
             options = options with { RetryPause = RetryPause, MaxRetryPause = RetryPause };
         var client = await ZabClient.ConnectAsync(connectionString, options, cancellationToken).ConfigureAwait(false);
-        Add(null, client);
+        Add(client);
         return client;
     }
 
-    /// <summary>Adds a client, and the actor system that opened it, if any.</summary>
-    public void Add(ActorSystem? system, ZabClient client)
+    public void Add(ZabClient client)
     {
-        if (system is not null) _systems.Add(client, system);
         lock (_lock)
         {
             if (_isDisposed) client.Abandon();
@@ -41,13 +36,6 @@ internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : ID
             _clients.RemoveAll(HasEnded);
             _clients.Add(client);
         }
-    }
-
-    public IReadOnlyList<ZabClient> Of(ActorSystem system)
-    {
-        lock (_lock) return _clients.FindAll(client => !HasEnded(client) && IsOwned(client));
-
-        bool IsOwned(ZabClient client) => _systems.TryGetValue(client, out var owner) && owner == system;
     }
 
     /// <summary>
