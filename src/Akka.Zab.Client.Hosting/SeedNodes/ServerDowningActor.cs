@@ -8,7 +8,7 @@ namespace Akka.Zab.Hosting;
 
 /// <summary>
 /// Downs unreachable servers before Akka's resolver can down application nodes for them. Servers run it too, for
-/// applications without this package.
+/// applications without this package. On an application node, it also decides a <see cref="BridgedCut"/>.
 /// </summary>
 internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 {
@@ -17,6 +17,7 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<UniqueAddress, Member> _unreachable = [];
     private TimeSpan _unstableSince;
+    private BridgedCut _cut = BridgedCut.None;
 
     /// <param name="cluster">This node.</param>
     /// <param name="hears">True if a member answers this node's own heartbeats.</param>
@@ -30,6 +31,7 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
         ReceiveAccusations();
         Receive<ClusterEvent.IClusterDomainEvent>(static _ => { });
         Receive<Due>(_ => DownServers());
+        Receive<CheckCut>(_ => DownOtherSide());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -67,9 +69,33 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
         if (_unreachable.Count == 0) _unstableSince = Now;
         if (isUnreachable && member.IsActive()) _unreachable[member.UniqueAddress] = member;
         else _unreachable.Remove(member.UniqueAddress);
-        if (!_unreachable.Values.Any(ClusterMembers.IsServer)) Timers.CancelAll();
-        else if (!Timers.IsTimerActive(nameof(Due)))
-            Timers.StartPeriodicTimer(nameof(Due), new Due(), _cluster.StableAfter() / 4);
+        Repeat(new Due(), _cluster.StableAfter() / 4, _unreachable.Values.Any(ClusterMembers.IsServer));
+        // Another strategy could keep the smaller side. A server has none, and so never downs a node here.
+        var mayBeCut = _unreachable.Values.Any(static node => !node.IsServer())
+            && _cluster.Strategy() is ClusterMembers.KeepMajority or "lease-majority";
+        Repeat(new CheckCut(), _cluster.StableAfter() / 40, mayBeCut);
+        if (!mayBeCut) _cut = BridgedCut.None;
+    }
+
+    private void Repeat(object message, TimeSpan interval, bool isNeeded)
+    {
+        if (!isNeeded) Timers.Cancel(message);
+        else if (!Timers.IsTimerActive(message)) Timers.StartPeriodicTimer(message, message, interval);
+    }
+
+    private void DownOtherSide()
+    {
+        if (_cluster.IsTerminated) return;
+        var role = _cluster.VoterRole();
+        var members = _cluster.State.Members.Where(ClusterMembers.IsActive).Select(member => new BridgedCut.Node(
+            member.Address, member.Status, IsSelf(member), member.IsServer(), member.IsVoter(role),
+            IsSilent: !IsInReach(member), IsAccused: _unreachable.ContainsKey(member.UniqueAddress)));
+        _cut = _cut.Observe([.. members], Now);
+        foreach (var address in _cut.Decide(Now, _cluster.StableAfter()))
+        {
+            _log.Warning("Downing {0}, which is cut off from this node's side of the cluster.", address);
+            _cluster.Down(address);
+        }
     }
 
     private void DownServers()
@@ -97,4 +123,6 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
     private bool IsSelf(Member member) => member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
 
     private sealed record Due;
+
+    private sealed record CheckCut;
 }

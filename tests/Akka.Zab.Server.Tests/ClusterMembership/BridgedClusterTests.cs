@@ -1,0 +1,47 @@
+using Akka.Cluster;
+using Akka.Hosting;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Tests.Port;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary>Nodes that are cut off from each other, and all reach the server. The resolver has its own times.</summary>
+[Trait("Tier", "System")]
+public sealed class BridgedClusterTests
+{
+    [Theory, InlineData(3, 0), InlineData(2, 1)]
+    public async Task The_side_that_keep_majority_would_keep_survives(int count, int loser)
+    {
+        var port = FreePorts.One();
+        await using var server = await InProcessServer.StartAsync(
+            1, [port], $"akka.zab.system-name = orders\n{FixtureSettings.ClusterNode}");
+        List<HostedApplication> nodes = [];
+        try
+        {
+            foreach (var own in FreePorts.Of(count).Order())
+            {
+                nodes.Add(await HostedApplication.StartAsync(
+                    akka => akka.AddHocon(ScriptedDetector.Hocon, HoconAddMode.Prepend)
+                        .WithZabSeedNodes($"127.0.0.1:{port}"),
+                    own));
+            }
+            await Task.WhenAll(nodes.Select(node => node.HasNodesAsync(count + 1)));
+            var (lone, others) = (nodes[loser], nodes.FindAll(node => node != nodes[loser]));
+
+            foreach (var other in others)
+            {
+                ScriptedDetector.Miss(lone, other);
+                ScriptedDetector.Miss(other, lone);
+            }
+
+            await HostedApplication.UntilAsync(() => lone.Node.IsTerminated);
+            await HostedApplication.UntilAsync(() => others.TrueForAll(node => node.Node.IsTerminated
+                || node.Node.State.Members.All(member => member.Address != lone.Node.SelfAddress)));
+            Assert.All(others, static node => Assert.Equal(MemberStatus.Up, node.Node.SelfMember.Status));
+        }
+        finally
+        {
+            await Task.WhenAll(nodes.Select(static node => node.DisposeAsync().AsTask()));
+        }
+    }
+}
