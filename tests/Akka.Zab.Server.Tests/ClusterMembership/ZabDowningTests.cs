@@ -1,0 +1,236 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Coordination;
+using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Tests.Port;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary><c>WithZabDowning</c> and the fencing tokens of leased actors, with real nodes.</summary>
+[Trait("Tier", "System")]
+public sealed class ZabDowningTests : IAsyncLifetime
+{
+    // Akka's resolver never decides in these tests, and its own removal margin would be as long.
+    private const string NoResolver = "akka.cluster.split-brain-resolver.stable-after = 1h";
+    private const string Unleased = "because its settings have no lease";
+
+    private static readonly IMessageExtractor OneShard = HashCodeMessageExtractor.Create(1, static _ => "a");
+
+    private readonly int _port = FreePorts.One();
+    private InProcessServer _server = null!;
+    private ZabClient _zab = null!;
+
+    private string Seeds => $"127.0.0.1:{_port}";
+
+    public async Task InitializeAsync()
+    {
+        _server = await InProcessServer.StartAsync(
+            1, [_port], $"akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms\n{NoResolver}");
+        await _server.ServingAsync();
+        _zab = await ZabClient.ConnectAsync(_server.System, []);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _zab.DisposeAsync();
+        await _server.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Actors_move_with_higher_tokens_when_an_unreachable_node_loses_its_session()
+    {
+        await using var first = await StartAsync(AddActors);
+        var before = await TokensAsync(first);
+        Assert.Equal(before.Entity, (await _zab.ExistsAsync("/leases/orders-shard-accounts-0"))?.CreatedZxid);
+        await using var second = await StartAsync(AddActors);
+        await using var third = await StartAsync(AddActors);
+        await Task.WhenAll(second.HasNodesAsync(4), third.HasNodesAsync(4));
+
+        ScriptedDetector.Miss(second, first);
+        ScriptedDetector.Miss(third, first);
+        await HostedApplication.UntilAsync(() => second.Node.State.Unreachable.Count == 1);
+        Assert.Equal(before, await TokensAsync(second));
+        Assert.Equal(MemberStatus.Up, first.Node.SelfMember.Status);
+        await first.System.Terminate();
+
+        var after = await TokensAsync(third);
+        Assert.True(after.Singleton > before.Singleton && after.Entity > before.Entity, $"{before}, then {after}");
+        await second.HasNodesAsync(3);
+        Assert.Equal(HealthStatus.Healthy, (await second.CheckHealthAsync("zab-lease")).Status);
+    }
+
+    [Fact]
+    public async Task Without_seed_nodes_the_call_itself_gives_the_leases()
+    {
+        await using var node = await HostedApplication.StartAsync(akka => AddActors(akka
+            .WithClustering().WithZabClient($"{_server.Address}").WithZabDowning()
+            .WithShardedDaemonProcess<ZabDowningTests>("import", 1, static (_, _, _) => static _ => Fenced.Props)));
+        node.Node.Join(node.Node.SelfAddress);
+
+        await TokensAsync(node);
+
+        await Poll.UntilAsync(
+            async () => await _zab.ExistsAsync("/leases/orders-shard-sharded-daemon-process-import-0") is not null,
+            Hang.Limit);
+        Assert.Equal(TimeSpan.FromSeconds(1), node.Node.DowningProvider.DownRemovalMargin);
+        Assert.Equal(HealthStatus.Healthy, (await node.CheckHealthAsync("zab-lease")).Status);
+        Assert.Equal(0, node.CountLines(Unleased));
+    }
+
+    [Fact]
+    public async Task The_applications_own_margin_and_roles_stay()
+    {
+        await using var node = await HostedApplication.StartAsync(akka => akka
+            .AddHocon("akka.cluster.down-removal-margin = 7s", HoconAddMode.Prepend)
+            .WithClustering(new ClusterOptions { Roles = ["web"] }).WithZabDowning().WithZabSeedNodes(Seeds));
+
+        Assert.Equal(TimeSpan.FromSeconds(7), node.Node.DowningProvider.DownRemovalMargin);
+        Assert.Equal(["web", "zab-app", "zab-downing"], node.Node.SelfRoles.Order());
+    }
+
+    [Fact]
+    public async Task The_folder_of_the_leases_is_no_container()
+    {
+        await using var node = await StartAsync();
+        await HasZnodeAsync();
+
+        using var export = await SubtreeExport.ReadAsync(_zab, "/leases");
+
+        Assert.Equal(ZnodeType.Persistent, export.Znodes.First().Type);
+    }
+
+    [Fact]
+    public async Task A_node_needs_only_the_permissions_of_its_leases_and_reports_their_lack()
+    {
+        await _zab.CreateAsync("/leases", [], acl: Allow(Permissions.Read | Permissions.Admin));
+        await _zab.SetAclAsync("/", Acl.ReadOnly);
+        await using var node = await StartAsync();
+        await node.LogsAsync("WithZabDowning cannot create /leases/node@orders@127.0.0.1:");
+
+        await _zab.SetAclAsync("/leases", Allow(Permissions.Read | Permissions.Create | Permissions.Delete));
+
+        await HasZnodeAsync();
+        Assert.Equal(1, node.CountLines("WithZabDowning cannot create"));
+
+        static Acl[] Allow(Permissions permissions) => [Acl.Open[0] with { Permissions = permissions }];
+    }
+
+    [Theory]
+    [InlineData("split-brain-resolver.active-strategy = keep-oldest", "but this node uses keep-oldest")]
+    [InlineData("split-brain-resolver.active-strategy = down-all", "but this node uses down-all")]
+    [InlineData("downing-provider-class = \"\"", "but this node uses NoDowning")]
+    [InlineData("roles = [zab-app]", "Call WithZabDowning after WithClustering")]
+    [InlineData("singleton.use-lease = \"\"", "removed the lease from akka.cluster.singleton.use-lease,")]
+    [InlineData("sharding.use-lease = \"\"", "removed the lease from akka.cluster.sharding.use-lease,")]
+    public async Task Unsafe_settings_fail_the_start(string setting, string message)
+    {
+        var error = await Assert.ThrowsAsync<ConfigurationException>(
+            () => StartAsync(akka => akka.AddHocon($"akka.cluster.{setting}", HoconAddMode.Prepend)));
+
+        Assert.Contains(message, error.Message);
+    }
+
+    [Fact]
+    public async Task Lease_majority_fails_the_start()
+    {
+        var resolver = new LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() };
+
+        var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedApplication.StartAsync(akka => akka
+            .WithClustering(new() { SplitBrainResolver = resolver }).WithZabSeedNodes(Seeds).WithZabDowning()));
+
+        Assert.Contains("but this node uses lease-majority", error.Message);
+    }
+
+    [Fact]
+    public async Task A_singleton_or_region_whose_code_omits_the_lease_is_stopped_but_no_proxy()
+    {
+        IActorRef manager = null!, region = null!, proxy = null!;
+        await using var node = await HostedApplication.StartAsync(akka => akka
+            .WithZabSeedNodes(Seeds)
+            .WithActors((system, _) =>
+            {
+                var sharding = ClusterSharding.Get(system);
+                var singleton = ClusterSingletonManagerSettings.Create(WithoutLease(system, "singleton"));
+                var shards = ClusterShardingSettings.Create(
+                    WithoutLease(system, "sharding"), system.Settings.Config.GetConfig("akka.cluster.singleton"));
+                manager = system.ActorOf(ClusterSingletonManager.Props(Fenced.Props, singleton));
+                proxy = sharding.StartProxy("elsewhere", "zab-app", OneShard);
+                region = sharding.Start("accounts", Fenced.Props, shards, OneShard);
+            })
+            .AddHocon("akka.cluster.sharding.state-store-mode = ddata", HoconAddMode.Prepend)
+            .WithZabDowning());
+
+        await Task.WhenAll(manager.WatchAsync(), region.WatchAsync()).WaitAsync(Hang.Limit);
+
+        await node.LogsAsync($"{manager.Path} is stopped, {Unleased}");
+        await node.LogsAsync($"{region.Path} is stopped, {Unleased}");
+        await proxy.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Hang.Limit);
+
+        static Config WithoutLease(ActorSystem system, string tool) => ConfigurationFactory
+            .ParseString("use-lease = \"\"").WithFallback(system.Settings.Config.GetConfig($"akka.cluster.{tool}"));
+    }
+
+    [Fact]
+    public async Task An_actor_without_a_lease_gets_no_token()
+    {
+        await using var node = await StartAsync();
+
+        node.System.ActorOf(Fenced.Props, "free").Tell("token?");
+
+        await node.LogsAsync("has no fencing token");
+    }
+
+    private static void AddActors(AkkaConfigurationBuilder akka) => akka
+        .WithSingleton<Fenced>("billing", Fenced.Props)
+        .WithShardRegion<string>(
+            "accounts", static _ => Fenced.Props, OneShard, new ShardOptions { StateStoreMode = StateStoreMode.DData });
+
+    private static async Task<(long Singleton, long Entity)> TokensAsync(HostedApplication node)
+    {
+        var actors = ActorRegistry.For(node.System);
+        return (await AskAsync(actors.Get<Fenced>()), await AskAsync(actors.Get<string>()));
+
+        // A request to a node that has ended is lost.
+        static async Task<long> AskAsync(IActorRef actor)
+        {
+            long token = 0;
+            await Poll.UntilAsync(
+                async () => await Record.ExceptionAsync(
+                    async () => token = await actor.Ask<long>("token?", TimeSpan.FromSeconds(1))) is null,
+                Hang.Limit);
+            return token;
+        }
+    }
+
+    private Task HasZnodeAsync() =>
+        Poll.UntilAsync(async () => (await _zab.ExistsAsync("/leases"))?.ChildCount == 1, Hang.Limit);
+
+    private Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder>? more = null) =>
+        HostedApplication.StartAsync(akka =>
+        {
+            akka.AddHocon($"{NoResolver}\n{ScriptedDetector.Hocon}", HoconAddMode.Prepend)
+                .WithZabSeedNodes(Seeds).WithZabDowning();
+            more?.Invoke(akka);
+        });
+
+    /// <summary>Answers with its token, through a child, which must find the same one.</summary>
+    private sealed class Fenced(bool isChild) : UntypedActor
+    {
+        public static Props Props { get; } = Props.Create(() => new Fenced(false));
+
+        protected override void OnReceive(object message)
+        {
+            if (isChild) Sender.Tell(ZabLease.FencingTokenOf(Context));
+            else Context.ActorOf(Props.Create(() => new Fenced(true))).Forward(message);
+        }
+    }
+}
