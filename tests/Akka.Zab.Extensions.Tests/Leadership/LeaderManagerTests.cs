@@ -237,7 +237,7 @@ public sealed class LeaderManagerTests(OneServer server) : MessageTest(server), 
     {
         _ = Started;
         clients ??= _ => new(Other);
-        return Props.Create(() => new LeaderManager(clients, "/e", leader, null, _pauses));
+        return Props.Create(() => new LeaderManager(clients, "/e", leader, null, _pauses, null));
     }
 
     private Props Announcing(BecomeLeader term) => Worker.Of(context => Started.Ref.Tell((term, context.Self)));

@@ -1,0 +1,132 @@
+using Akka.Actor;
+using Akka.TestKit;
+using Akka.Zab.Client.Leadership;
+using static Akka.Zab.Client.SingletonStep;
+
+namespace Akka.Zab.Client.Tests.Singletons;
+
+/// <summary>A term with the token 5. Probes play its proxies, and the test actor gets what its instance does.</summary>
+public sealed class SingletonTermTests : SingletonActorTest
+{
+    private static readonly ZabSingletonOptions OwnMessage = new() { TerminationMessage = "finish" };
+
+    [Fact]
+    public void A_handover_waits_for_each_proxys_last_message()
+    {
+        var term = Start(Relay.To(TestActor), OwnMessage);
+        TestProbe first = Connect(term), second = Connect(term);
+
+        term.Tell(new LeaderManager.HandOver());
+        first.ExpectMsg(new SingletonSignal(Close, 5));
+        first.Send(term, new SingletonSignal(Closed, 5));
+        second.Send(term, new SingletonSignal(Closed, 4));
+        second.Send(term, "last");
+        second.Send(term, new SingletonSignal(Closed, 5));
+
+        ExpectMsgFrom(second, "last");
+        ExpectMsg("finish");
+    }
+
+    [Fact]
+    public void A_silent_proxy_and_an_instance_that_does_not_stop_only_delay_the_handover()
+    {
+        var term = Watch(Start(Relay.To(TestActor), OwnMessage));
+        Connect(term);
+        term.Tell(new LeaderManager.HandOver());
+        // A proxy that comes too late is neither answered nor awaited.
+        term.Tell(new SingletonSignal(Hello, 5), TestActor);
+        Settle(term);
+
+        Advance(SingletonTerm.ProxyTimeout);
+        ExpectMsg("finish");
+        Settle(term);
+        EventFilter.Warning(contains: "TerminationMessage").ExpectOne(() => Advance(OwnMessage.StopTimeout));
+        ExpectTerminated(term);
+    }
+
+    [Fact]
+    public void By_default_the_instance_stops_after_its_messages()
+    {
+        var term = Watch(Start(Relay.To(TestActor)));
+
+        term.Tell("last");
+        term.Tell(new LeaderManager.HandOver());
+
+        ExpectMsg("last");
+        ExpectTerminated(term);
+    }
+
+    [Fact]
+    public void By_default_a_stashing_instance_stops_after_its_stash()
+    {
+        var term = Watch(Start(Props.Create(() => new Stasher(TestActor))));
+        var instance = ExpectMsg<IActorRef>();
+        term.Tell("stashed");
+        term.Tell(new LeaderManager.HandOver());
+        Settle(term);
+
+        instance.Tell(true);
+
+        ExpectMsg("stashed");
+        ExpectTerminated(term);
+    }
+
+    [Fact]
+    public void A_failure_ends_the_term_and_closes_the_proxies()
+    {
+        var term = Watch(Start(Relay.To(TestActor)));
+        var proxy = Connect(term);
+
+        EventFilter.Exception<ActorKilledException>()
+            .ExpectOne(() => Sys.ActorSelection(term.Path / "singleton").Tell(Kill.Instance));
+
+        proxy.ExpectMsg(new SingletonSignal(Close, 5));
+        ExpectTerminated(term);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_proxy_is_opened_only_after_the_constructor_has_succeeded(bool fails)
+    {
+        var constructed = new TaskCompletionSource();
+        var term = Start(Props.Create(() => new SlowStarter(constructed.Task)));
+        term.Tell(new SingletonSignal(Hello, 5), TestActor);
+        Settle(term);
+
+        if (fails) constructed.SetException(new IOException("The test fails this constructor."));
+        else constructed.SetResult();
+
+        ExpectMsg(new SingletonSignal(fails ? Close : Open, 5));
+    }
+
+    private IActorRef Start(Props instance, ZabSingletonOptions? options = null) =>
+        Sys.ActorOf(SingletonTerm.Props(5, instance, options ?? new()));
+
+    private TestProbe Connect(IActorRef term)
+    {
+        var proxy = CreateTestProbe();
+        proxy.Send(term, new SingletonSignal(Hello, 5));
+        proxy.ExpectMsgFrom(((IInternalActorRef)term).Parent, new SingletonSignal(Open, 5));
+        return proxy;
+    }
+
+    private sealed class SlowStarter : ReceiveActor
+    {
+        public SlowStarter(Task constructed) => constructed.Wait(Hang.Limit);
+    }
+
+    private sealed class Stasher : ReceiveActor, IWithUnboundedStash
+    {
+        public Stasher(IActorRef probe)
+        {
+            probe.Tell(Self);
+            Receive<bool>(_ =>
+            {
+                Become(() => Receive<string>(probe.Forward));
+                Stash.UnstashAll();
+            });
+            ReceiveAny(_ => Stash.Stash());
+        }
+
+        public IStash Stash { get; set; } = null!;
+    }
+}
