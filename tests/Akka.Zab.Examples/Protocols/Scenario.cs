@@ -1,10 +1,9 @@
 using Akka.Actor;
-using Xunit.Abstractions;
 
 namespace Akka.Zab.Examples.Protocols;
 
 /// <summary>Connects the actors of a model through a network that the test controls, and prints what happens.</summary>
-public abstract class Scenario(ITestOutputHelper output) : Story
+internal abstract class Scenario(Action<string> print) : Story
 {
     private readonly Dictionary<string, IActorRef> _parties = [];
     private readonly Dictionary<(string From, string To), IActorRef> _links = [];
@@ -13,10 +12,16 @@ public abstract class Scenario(ITestOutputHelper output) : Story
     /// <summary>The lines that have been printed.</summary>
     protected List<string> Trace { get; } = [];
 
+    /// <summary>Runs the protocol without a fault.</summary>
+    public abstract void Succeed();
+
+    /// <summary>Runs the protocol into its problem.</summary>
+    public abstract void Fail();
+
     protected void Print(string line)
     {
         Trace.Add(line);
-        output.WriteLine(line);
+        print(line);
     }
 
     protected void Start(string party, Props props) => _parties[party] = Sys.ActorOf(props);
@@ -62,7 +67,8 @@ public abstract class Scenario(ITestOutputHelper output) : Story
 
     protected sealed record Packet(string From, string To, object Message)
     {
-        public override string ToString() => $"  {From} -> {To}: {Message}".Replace(" { }", "");
+        public override string ToString() =>
+            $"  {From} -> {To}: {Message}".Replace(" { }", "").Replace("=  }", "= none }");
     }
 
     private sealed class LinkActor(string from, string to, List<Packet> inFlight) : UntypedActor

@@ -1,15 +1,13 @@
 using Akka.Zab.TestKit.Probes;
-using Xunit.Abstractions;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
-public sealed class RecoveryScenario(ITestOutputHelper output)
+internal static class RecoveryScenario
 {
-    [Fact]
-    public void A_committed_write_survives_its_leader_and_an_uncommitted_one_is_discarded()
+    public static void Run(Action<string> print)
     {
-        using var peers = new WiredPeers { Print = output.WriteLine };
-        output.WriteLine("server 3 leads epoch 1");
+        using var peers = new WiredPeers { Print = print };
+        print("server 3 leads epoch 1");
         peers.Create(1, "/a");
         peers.Deliver();
         peers.Create(3, "/b");
@@ -25,6 +23,6 @@ public sealed class RecoveryScenario(ITestOutputHelper output)
 
         Assert.Equal(1, peers[3].Leader);
         Assert.All([1, 2, 3], id => Assert.Equal([new Zxid(1, 1), new Zxid(1, 2)], peers[id].Journal.History));
-        output.WriteLine("every server has 1.1 and 1.2; 1.3 is discarded");
+        print("every server has 1.1 and 1.2; 1.3 is discarded");
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Zab.TestKit.Probes;
+using Role = Akka.Zab.Protocol.ServerRole;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
@@ -8,11 +9,18 @@ internal sealed class WiredPeers : IDisposable
     private static readonly int[] Ids = [1, 2, 3];
 
     private readonly ProbedPeer[] _peers = [.. Ids.Select(id => ProbedPeer.Start(new() { Id = id }))];
-    private readonly Queue<(int From, int To, PeerMessage Message)> _inFlight = [];
+
+    // A string is a line about its sender that waits for the sender's earlier messages.
+    private readonly Queue<(int From, int To, object Content)> _inFlight = [];
     private readonly HashSet<int> _down = [];
 
     /// <summary>Elects server 3, and starts epoch 1.</summary>
-    public WiredPeers() => Deliver();
+    public WiredPeers()
+    {
+        foreach (var id in Ids)
+            Send(TakeSent(id));
+        Deliver();
+    }
 
     /// <summary>Receives a line for each message, crash and decision.</summary>
     public Action<string> Print { get; set; } = _ => { };
@@ -30,11 +38,14 @@ internal sealed class WiredPeers : IDisposable
     /// <param name="lostTo">The servers that receive nothing.</param>
     public void Deliver(params int[] lostTo)
     {
-        foreach (var id in Ids)
-            Collect(id);
         while (_inFlight.TryDequeue(out var packet))
         {
-            var (from, to, message) = packet;
+            var (from, to, content) = packet;
+            if (content is not PeerMessage message)
+            {
+                Print($"{content}");
+                continue;
+            }
             if (_down.Contains(from) || _down.Contains(to))
                 continue;
             Print($"  {from} -> {to}: {Text(message)}{(lostTo.Contains(to) ? " is lost" : "")}");
@@ -47,6 +58,10 @@ internal sealed class WiredPeers : IDisposable
     {
         Print($"server {id} crashes");
         _down.Add(id);
+        // Restart ends the peer, which disconnects its client. The new peer stays unheard while the server is down.
+        this[id].Restart();
+        TakeSent(id);
+        NoteReplies(id);
         foreach (var other in Ids.Except(_down))
             Run(other, peer => peer.Server(id).Disconnect());
     }
@@ -55,7 +70,9 @@ internal sealed class WiredPeers : IDisposable
     {
         Print($"server {id} restarts");
         _down.Remove(id);
-        Run(id, peer => peer.Restart());
+        this[id].Restart();
+        Note(id, $"server {id} is {this[id].Role}");
+        Send(TakeSent(id));
     }
 
     public void Dispose()
@@ -64,33 +81,51 @@ internal sealed class WiredPeers : IDisposable
             peer.Dispose();
     }
 
+    /// <summary>Lets a peer react, and records its messages and decisions in the order of their causes.</summary>
     private void Run(int id, Action<ProbedPeer> step)
     {
         var peer = this[id];
         var (role, committed) = (peer.Role, peer.LastCommitted);
         step(peer);
+        // A server's last votes precede its decision; every other message follows from its new state.
+        var isEarly = TakeSent(id)
+            .ToLookup(sent => role == Role.Looking && sent.Content is Vote { Role: Role.Looking });
+        Send(isEarly[true]);
         if (peer.Role != role)
-            Print($"server {id} is {peer.Role}");
+            Note(id, $"server {id} is {peer.Role}");
         if (peer.LastCommitted != committed && peer.IsServing)
-            Print($"server {id} commits up to {peer.LastCommitted}");
-        Collect(id);
+            Note(id, $"server {id} commits up to {peer.LastCommitted}");
+        NoteReplies(id);
+        Send(isEarly[false]);
     }
 
-    private void Collect(int from)
+    /// <summary>Prints a line about a server, but not before the messages that it has sent earlier.</summary>
+    private void Note(int id, string line)
     {
-        foreach (var to in Ids.Except([from]))
-        {
-            foreach (PeerMessage message in this[from].Server(to).ReceiveAll())
-                _inFlight.Enqueue((from, to, message));
-        }
+        if (_inFlight.Any(packet => packet.From == id))
+            _inFlight.Enqueue((id, id, line));
+        else
+            Print(line);
+    }
 
-        while (this[from].Client.HasMessages)
-            Print($"  {from} -> client: {Text(this[from].Client.ReceiveOne(TimeSpan.Zero))}");
+    private void NoteReplies(int id)
+    {
+        while (this[id].Client.HasMessages)
+            Note(id, $"  {id} -> client: {Text(this[id].Client.ReceiveOne(TimeSpan.Zero))}");
+    }
+
+    private List<(int From, int To, object Content)> TakeSent(int from) =>
+        [.. Ids.Except([from]).SelectMany(to => this[from].Server(to).ReceiveAll(), (to, sent) => (from, to, sent))];
+
+    private void Send(IEnumerable<(int From, int To, object Content)> packets)
+    {
+        foreach (var packet in packets)
+            _inFlight.Enqueue(packet);
     }
 
     private static string Text(object message) => message switch
     {
-        Vote { Role: not Protocol.ServerRole.Looking } vote => $"VOTE: {vote.Leader} leads",
+        Vote { Role: not Role.Looking } vote => $"VOTE: {vote.Leader} leads",
         Vote vote => $"VOTE for {vote.Leader} at {vote.LastZxid}",
         FollowerInfo info => $"FOLLOWERINFO, epoch {info.AcceptedEpoch}",
         LeaderInfo info => $"LEADERINFO, epoch {info.Epoch}",
@@ -105,6 +140,7 @@ internal sealed class WiredPeers : IDisposable
         Ack ack => $"ACK {ack.Zxid}",
         Commit commit => $"COMMIT {commit.Zxid}",
         CreatedReply => "reply",
+        ErrorReply { Error: ZabError.ConnectionLoss } => "connection lost",
         _ => $"{message}",
     };
 }

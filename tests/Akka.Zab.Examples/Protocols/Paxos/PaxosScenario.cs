@@ -1,23 +1,24 @@
 using Akka.Actor;
-using Xunit.Abstractions;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-public sealed class LivelockScenario(ITestOutputHelper output) : Scenario(output)
+internal sealed class PaxosScenario(Action<string> print) : Scenario(print)
 {
     private static readonly string[] Acceptors = ["acceptor 1", "acceptor 2", "acceptor 3"];
 
-    [Fact]
-    public void Two_proposers_outbid_each_other()
+    public override void Succeed()
     {
-        var reader = Link("learner", "reader");
-        Start("learner", Props.Create(() => new Learner(Acceptors.Length, reader)));
-        foreach (var acceptor in Acceptors)
-        {
-            var (disk, learner) = (new Disk<Memory>(new Memory(0, null)), Link(acceptor, "learner"));
-            Start(acceptor, Props.Create(() => new Acceptor(disk, learner)));
-        }
+        StartAcceptorsAndLearner();
+        Propose("tea", 1);
+        Deliver();
 
+        Assert.Equal($"  learner -> reader: {new Chosen("tea")}", Trace[^1]);
+        Print("tea is chosen, because a majority has accepted it");
+    }
+
+    public override void Fail()
+    {
+        StartAcceptorsAndLearner();
         Propose("tea", 1);
         Propose("coffee", 2);
         DeliverWithReplies<Prepare>("tea");
@@ -33,6 +34,17 @@ public sealed class LivelockScenario(ITestOutputHelper output) : Scenario(output
         Assert.Equal(3 * Acceptors.Length, Trace.Count(line => line.Contains(nameof(Outbid))));
         Assert.DoesNotContain(Trace, line => line.Contains("learner"));
         Print("nothing is chosen, and this can repeat forever");
+    }
+
+    private void StartAcceptorsAndLearner()
+    {
+        var reader = Link("learner", "reader");
+        Start("learner", Props.Create(() => new Learner(Acceptors.Length, reader)));
+        foreach (var acceptor in Acceptors)
+        {
+            var (disk, learner) = (new Disk<Memory>(new Memory(0, null)), Link(acceptor, "learner"));
+            Start(acceptor, Props.Create(() => new Acceptor(disk, learner)));
+        }
     }
 
     private void Propose(string value, int number)

@@ -1,17 +1,24 @@
 using Akka.Actor;
-using Xunit.Abstractions;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-public sealed class BlockedScenario(ITestOutputHelper output) : Scenario(output)
+internal sealed class TwoPhaseScenario(Action<string> print) : Scenario(print)
 {
-    [Fact]
-    public void A_participant_is_blocked_while_the_coordinator_is_down()
+    public override void Succeed()
     {
-        var disk = DiskOf<Decision?>("coordinator", null);
-        StartAccount("purse", 100);
-        StartAccount("till", 0);
-        StartCoordinator(disk);
+        StartTransfer();
+        Deliver();
+
+        Link("customer", "purse").Tell(new GetBalance());
+        Link("customer", "till").Tell(new GetBalance());
+        Deliver();
+        Assert.Equal(["  purse -> customer: 70", "  till -> customer: 30"], Trace[^2..]);
+        Print("both accounts have committed");
+    }
+
+    public override void Fail()
+    {
+        var disk = StartTransfer();
         Deliver(packet => packet.Message is not Decision);
 
         Crash("coordinator");
@@ -27,6 +34,17 @@ public sealed class BlockedScenario(ITestOutputHelper output) : Scenario(output)
         StartCoordinator(disk);
         Deliver();
         Assert.Contains("  purse -> customer: 70", Trace);
+    }
+
+    /// <summary>Returns the coordinator's disk.</summary>
+    private Disk<Decision?> StartTransfer()
+    {
+        var disk = DiskOf<Decision?>("coordinator", null);
+        StartAccount("purse", 100);
+        StartAccount("till", 0);
+        Print("coordinator stores an abort before it asks, so that a crash before its decision aborts the transfer");
+        StartCoordinator(disk);
+        return disk;
     }
 
     private void StartAccount(string name, int coins)
