@@ -108,6 +108,22 @@ public sealed class ClientActorFaultTests : ActorTest
     }
 
     [Fact]
+    public async Task A_probe_expects_replies_and_the_request_of_a_failure_by_value()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        var zab = Start(ensemble);
+        var created = await zab.Ask<CreatedReply>(new Create("/price", [5], Acl.Open), Hang.Limit);
+
+        zab.Tell(new GetData("/price"), TestActor);
+        zab.Tell(new Multi([new SetData("/price", [6], Version: 7)]), TestActor);
+
+        await ExpectMsgAsync(new DataReply([5], created.Stat));
+        var failure = await ExpectMsgAsync<Status.Failure>();
+        Assert.IsType<ZabMultiException>(failure.Cause);
+        Assert.Equal(new Multi([new SetData("/price", [6], Version: 7)]), failure.State);
+    }
+
+    [Fact]
     public async Task Faults_refuse_an_actor_that_they_cannot_reach()
     {
         await using var ensemble = await TestEnsemble.StartAsync();

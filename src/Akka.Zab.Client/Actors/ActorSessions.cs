@@ -50,7 +50,7 @@ internal sealed class ActorSessions
 
     public void Remember(AddAuth auth)
     {
-        if (!_credentials.Exists(auth.IsSame)) _credentials = _credentials.Add((AddAuth)MessageCopy.Of(auth));
+        if (!_credentials.Contains(auth)) _credentials = _credentials.Add((AddAuth)MessageCopy.Of(auth));
     }
 
     public Task CloseAsync() => _isShared ? Task.CompletedTask : _sessions.DisposeAsync().AsTask();

@@ -50,7 +50,7 @@ internal sealed class ConnectionSetup(params IEnumerable<AddAuth> credentials)
     public void Answered(Request request, Reply reply)
     {
         if (request is SetWatches && _watchPartsInFlight > 0 && --_watchPartsInFlight == 0) Restored();
-        else if (request is AddAuth auth && reply is DoneReply && !_credentials.Exists(auth.IsSame)) _credentials.Add(auth);
+        else if (request is AddAuth auth && reply is DoneReply && !_credentials.Contains(auth)) _credentials.Add(auth);
         else _watches.Answered(request, reply);
     }
 

@@ -49,4 +49,8 @@ public sealed record Acl(Permissions Permissions, string Scheme, string Id)
     /// </summary>
     public static IReadOnlyList<Acl> Creator { get; } =
         new Acl[] { new(Permissions.All, "auth", "") };
+
+    /// <summary>Hides the hash of a <c>digest</c> id, so that it cannot end up in a log.</summary>
+    public override string ToString() =>
+        new MessageLine(nameof(Acl)).Add(Permissions).Add(Scheme).AddId(Scheme, Id, mayBeUser: false).ToString();
 }

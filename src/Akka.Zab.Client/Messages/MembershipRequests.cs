@@ -16,7 +16,12 @@ namespace Akka.Zab.Client;
 /// </param>
 /// <param name="FromVersion">The expected configuration version, or -1 for any.</param>
 public sealed record Reconfigure(string? Joining, string? Leaving, string? NewMembers, long FromVersion = -1)
-    : WriteRequest;
+    : WriteRequest
+{
+    /// <inheritdoc/>
+    public override string ToString() =>
+        new MessageLine(nameof(Reconfigure)).Add(Joining).Add(Leaving).Add(NewMembers).Add(FromVersion).ToString();
+}
 
 /// <summary>
 /// Asks the leader to transfer leadership to a voter that is following it. Needs WRITE on <c>/zookeeper/config</c>.

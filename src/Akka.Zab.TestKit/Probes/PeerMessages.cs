@@ -87,17 +87,7 @@ public sealed record UpToDate(Zxid Committed = default) : PeerMessage;
 /// </summary>
 /// <param name="Zxid">The transaction's id.</param>
 /// <param name="Write">The write that it carries out; null for a transaction that changes no znode.</param>
-public sealed record Proposal(Zxid Zxid, WriteRequest? Write = null) : PeerMessage
-{
-    /// <summary>Compares by content, including the data of the write.</summary>
-    public bool Equals(Proposal? other) => ContentText.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => ContentText.HashOf(this);
-
-    /// <inheritdoc/>
-    public override string ToString() => ContentText.Of(this);
-}
+public sealed record Proposal(Zxid Zxid, WriteRequest? Write = null) : PeerMessage;
 
 /// <summary>Broadcast, from a follower: its journal holds every transaction up to this one.</summary>
 /// <param name="Zxid">The last durable transaction.</param>
@@ -110,31 +100,11 @@ public sealed record Commit(Zxid Zxid) : PeerMessage;
 /// <summary>Broadcast, from the leader to an observer: a committed transaction.</summary>
 /// <param name="Zxid">The transaction's id.</param>
 /// <param name="Write">The write that it carries out; null for a transaction that changes no znode.</param>
-public sealed record Inform(Zxid Zxid, WriteRequest? Write = null) : PeerMessage
-{
-    /// <summary>Compares by content, including the data of the write.</summary>
-    public bool Equals(Inform? other) => ContentText.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => ContentText.HashOf(this);
-
-    /// <inheritdoc/>
-    public override string ToString() => ContentText.Of(this);
-}
+public sealed record Inform(Zxid Zxid, WriteRequest? Write = null) : PeerMessage;
 
 /// <summary>From a follower: a write of one of its clients.</summary>
 /// <param name="Write">The client's request.</param>
-public sealed record ForwardedWrite(WriteRequest Write) : PeerMessage
-{
-    /// <summary>Compares by content, including the data of the write.</summary>
-    public bool Equals(ForwardedWrite? other) => ContentText.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => ContentText.HashOf(this);
-
-    /// <inheritdoc/>
-    public override string ToString() => ContentText.Of(this);
-}
+public sealed record ForwardedWrite(WriteRequest Write) : PeerMessage;
 
 /// <summary>
 /// From the leader: the result of a <see cref="ForwardedWrite"/> that gets no zxid, because it is invalid or a
@@ -142,17 +112,7 @@ public sealed record ForwardedWrite(WriteRequest Write) : PeerMessage
 /// </summary>
 /// <param name="Write">The client's request.</param>
 /// <param name="Reply">An <see cref="ErrorReply"/>, a failed <see cref="MultiReply"/> or a <see cref="SyncReply"/>.</param>
-public sealed record ForwardedReply(WriteRequest Write, Reply Reply) : PeerMessage
-{
-    /// <summary>Compares by content, including the data of the write.</summary>
-    public bool Equals(ForwardedReply? other) => ContentText.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => ContentText.HashOf(this);
-
-    /// <inheritdoc/>
-    public override string ToString() => ContentText.Of(this);
-}
+public sealed record ForwardedReply(WriteRequest Write, Reply Reply) : PeerMessage;
 
 /// <summary>From the leader: a heartbeat, twice per tick and whenever it must confirm that it still has a quorum.</summary>
 public sealed record PeerPing : PeerMessage;

@@ -41,6 +41,21 @@ public class PeerAsFollowerTests
     }
 
     [Fact]
+    public void Of_two_equal_forwarded_writes_the_one_that_is_passed_back_is_answered()
+    {
+        using var peer = Follower();
+        var (leader, refusal) = (peer.Server(3), new ErrorReply(ZabError.NoAuth));
+        var second = new Akka.TestKit.TestProbe(peer.Client.Sys, new Akka.TestKit.Xunit2.XunitAssertions());
+        peer.Client.Send(peer.Ref, CreateA);
+        second.Send(peer.Ref, CreateA with { Data = [1] });
+
+        leader.Send(new ForwardedReply(leader.ReceiveAll().OfType<ForwardedWrite>().Last().Write, refusal));
+
+        peer.Client.ExpectNoMsg();
+        second.ExpectMsg(refusal);
+    }
+
+    [Fact]
     public void A_refusal_reaches_the_client_after_the_earlier_proposals_are_committed()
     {
         using var peer = Follower();
