@@ -66,7 +66,9 @@ public sealed class OneConnectionTests(OneServer server)
             Assert.NotNull(await zab.ExistsAsync(path));
             Assert.Null(await configured.ExistsAsync(path));
         }
-        Assert.NotEmpty(ensemble.ClientsOf(system));
+        var clients = ensemble.ClientsOf(system);
+        await ensemble.ExpireSessionAsync(ActorRegistry.For(system).Get<ZabClientActor>());
+        Assert.Single(clients, client => client.State == ConnectionState.Expired);
         await host.StopAsync();
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Coordination;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 
@@ -105,6 +106,22 @@ public sealed class ClientActorFaultTests : ActorTest
 
         await configured.DisposeAsync();
         Assert.Equal([sessions.Current!], ensemble.ClientsOf(Sys));
+    }
+
+    [Fact]
+    public async Task The_clients_of_a_system_include_that_of_a_lease_with_its_own_connect_string()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        Sys.Settings.InjectTopLevelFallback($$"""
+            lease.lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"
+            lease.connect-string = "{{ensemble.ConnectionString}}"
+            """);
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Assert.True(await LeaseProvider.Get(Sys).GetLease("a", "lease", "me").Acquire(_ => lost.TrySetResult()));
+
+        await ensemble.ExpireSessionAsync(Assert.Single(ensemble.ClientsOf(Sys)));
+
+        await lost.Task.WaitAsync(Hang.Limit);
     }
 
     [Fact]
