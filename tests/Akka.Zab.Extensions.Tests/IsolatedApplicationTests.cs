@@ -52,6 +52,19 @@ public sealed class IsolatedApplicationTests : IAsyncLifetime
             services.AddAkka("orders", akka => WaitsForCluster(akka).WithZabSeedNodes(Real));
     }
 
+    [Fact]
+    public async Task A_node_with_early_downing_keeps_its_znode_in_the_test_ensemble()
+    {
+        using var host = await StartAsync(redirectsFirst: false, services =>
+            services.AddAkka("orders", akka => WaitsForCluster(akka).WithZabSeedNodes(Real).WithZabDowning()));
+        var zab = await _ensemble.ConnectAsync();
+
+        await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/leases"))?.ChildCount == 1);
+        await host.StopAsync();
+
+        await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/leases"))?.ChildCount == 0);
+    }
+
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, true)]

@@ -9,19 +9,25 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class BridgedClusterTests
 {
-    [Theory, InlineData(3, 0), InlineData(2, 1)]
-    public async Task The_side_that_keep_majority_would_keep_survives(int count, int loser)
+    [Theory, InlineData("keep-majority", 3, 0), InlineData("keep-majority", 2, 1), InlineData("lease-majority", 3, 2)]
+    public async Task The_side_that_keep_majority_would_keep_survives(string strategy, int count, int loser)
     {
         var port = FreePorts.One();
+        var resolver = $$"""
+            akka.cluster.split-brain-resolver {
+              active-strategy = {{strategy}}
+              lease-majority.lease-implementation = akka.zab-lease
+            }
+            """;
         await using var server = await InProcessServer.StartAsync(
-            1, [port], $"akka.zab.system-name = orders\n{FixtureSettings.ClusterNode}");
+            1, [port], $"akka.zab.system-name = orders\n{FixtureSettings.ClusterNode}\n{resolver}");
         List<HostedApplication> nodes = [];
         try
         {
             foreach (var own in FreePorts.Of(count).Order())
             {
                 nodes.Add(await HostedApplication.StartAsync(
-                    akka => akka.AddHocon(ScriptedDetector.Hocon, HoconAddMode.Prepend)
+                    akka => akka.AddHocon($"{ScriptedDetector.Hocon}\n{resolver}", HoconAddMode.Prepend)
                         .WithZabSeedNodes($"127.0.0.1:{port}"),
                     own));
             }
@@ -37,6 +43,8 @@ public sealed class BridgedClusterTests
             await HostedApplication.UntilAsync(() => lone.Node.IsTerminated);
             await HostedApplication.UntilAsync(() => others.TrueForAll(node => node.Node.IsTerminated
                 || node.Node.State.Members.All(member => member.Address != lone.Node.SelfAddress)));
+            // A node that was downed may keep its last state, in which it is up.
+            Assert.All(others, static node => Assert.False(node.Node.IsTerminated, node.Log));
             Assert.All(others, static node => Assert.Equal(MemberStatus.Up, node.Node.SelfMember.Status));
         }
         finally

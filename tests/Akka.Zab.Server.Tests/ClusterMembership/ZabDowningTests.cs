@@ -59,7 +59,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
         ScriptedDetector.Miss(third, first);
         await HostedApplication.UntilAsync(() => second.Node.State.Unreachable.Count == 1);
         Assert.Equal(before, await TokensAsync(second));
-        Assert.Equal(MemberStatus.Up, first.Node.SelfMember.Status);
+        Assert.Equal(MemberStatus.Up, second.Node.State.Unreachable.Single().Status);
         await first.System.Terminate();
 
         var after = await TokensAsync(third);
