@@ -42,7 +42,7 @@ public sealed class HistoryOutputTests
 
         Assert.EndsWith("""  "digest:\u001b[2J\u000a","sasl:a  /b"  /it's\u202e $(x)""", HistoryCommand.Row(change));
         var deletion = new SubtreeDeletion(change, change, 1);
-        Assert.DoesNotContain(deletion.ToString(), char.IsControl);
+        Assert.DoesNotContain(deletion.Describe(), char.IsControl);
         var expected = OperatingSystem.IsWindows()
             ? """zab undo "/it's$([char]0x202e) $([char]0x24)(x)" --to 0x4"""
             : """zab undo '/it'\''s'$'\xe2\x80\xae'' $(x)' --to 0x4""";
@@ -72,7 +72,7 @@ public sealed class HistoryOutputTests
         Assert.Equal((3, $"zab undo /a --to 0x5 --last-values{Servers}"), (deletion?.Count, deletion?.UndoLine(Line)));
         Assert.EndsWith($"To include them: zab undo /a --to 0x3 --last-values{Servers}", deletion!.Warning(Line));
         var alone = await SubtreeDeletion.FindAsync(changes[..3].ToAsyncEnumerable(), "/a", 9);
-        Assert.Equal(($"zab undo /a --to 0x7{Servers}", null), (alone!.UndoLine(Line), alone.Warning(Line)));
+        Assert.Equal(($"zab undo /a --to 0x7{Servers}", null), (alone!.UndoLine(Line), alone!.Warning(Line)));
     }
 
     private static HistoryChange Change(long zxid, HistoryOperation operation, string path) =>

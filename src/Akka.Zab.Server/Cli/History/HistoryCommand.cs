@@ -86,7 +86,8 @@ internal static class HistoryCommand
         {
             // An undo would overwrite a znode that exists again.
             if (await client.ExistsAsync(root.Path, cancellation: stop) is not null) continue;
-            if (await SubtreeDeletion.FindAsync(client, root.Path, root.Zxid, stop) is { } deletion) deletions.Add(deletion);
+            var search = SubtreeDeletion.FindAsync(client, root.Path, root.Zxid, stop);
+            if (await HistoryPrint.WithProgressAsync(search) is { } deletion) deletions.Add(deletion);
         }
 
         if (request.Json)
@@ -103,7 +104,7 @@ internal static class HistoryCommand
             Console.Error.WriteLine($"This server's history reaches back to {HistoryPrint.Point(null, range.Oldest)}.");
         foreach (var deletion in deletions)
         {
-            Console.Error.WriteLine($"{deletion} To bring it back:");
+            Console.Error.WriteLine($"{deletion.Describe()} To bring it back:");
             Console.Error.WriteLine($"  {deletion.UndoLine(request.Line)}");
             if (deletion.Warning(request.Line) is { } omission) Console.Error.WriteLine($"warning: {omission}");
         }
@@ -157,7 +158,7 @@ internal static class HistoryCommand
         {
             HistoryPrint.Json.Add(writer, deletion.Last);
             writer.WriteNumber("znodes", deletion.Count);
-            writer.WriteString("undoTo", HistoryPrint.Zxid(deletion.First.Zxid - 1));
+            writer.WriteString("undoTo", HistoryPrint.Zxid(deletion.UndoTo));
             writer.WriteBoolean("lastValues", deletion.HasWrites);
             if (deletion.Warning(request.Line) is { } omission) writer.WriteString("warning", omission);
         });
