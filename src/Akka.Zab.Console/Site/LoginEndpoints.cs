@@ -2,6 +2,8 @@ using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Akka.Zab.Pages.Site;
 
@@ -35,9 +37,22 @@ internal static class LoginEndpoints
     {
         if (LogoutCookie.IsSet(http)) LogoutCookie.Delete(http);
         if (CallerIdentity.Of(http.User).Credentials is null) return http.ChallengeAsync();
-        http.Response.Redirect("/");
+        // Request.Path has lost a trailing slash, against which the browser resolves the address.
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var root = target.Split('?')[0].EndsWith('/') ? "../" : "./";
+        http.Response.Redirect(root + PageOf(http.Request.Headers.Referer));
         return Task.CompletedTask;
     }
+
+    /// <summary>
+    /// Returns the page whose link led to the login, or else the first page. The address is relative and takes only the
+    /// query from the header, so it stays within the console, also below a proxy's path prefix.
+    /// </summary>
+    private static string PageOf(string? referer) =>
+        Uri.TryCreate(referer, UriKind.Absolute, out var from)
+        && from.AbsolutePath.Split('/')[^1] is ("tree" or "sessions" or "locks" or "history") and var page
+            ? $"{page}{QueryString.Create(QueryHelpers.ParseQuery(from.Query))}"
+            : "";
 
     public static Task LogOutAsync(HttpContext http)
     {

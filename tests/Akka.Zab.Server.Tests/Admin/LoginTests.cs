@@ -164,6 +164,51 @@ public sealed class LoginTests : IDisposable
         Assert.Contains("You are not logged in.", await http.GetStringAsync("/"));
     }
 
+    [Fact]
+    public async Task A_login_returns_only_to_a_page_of_the_console()
+    {
+        await using var server = await AdminServer.StartAsync(hasPages: true);
+        using var http = server.Client(new SocketsHttpHandler { AllowAutoRedirect = false });
+        http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", "digest ann:secret");
+        (string Login, string? From, string To)[] cases =
+        [
+            ("/login", $"{server.Address}tree?at=%2Fa%20b", "./tree?at=%2Fa%20b"),
+            ("/login", "https://proxy.example/zab/history?since=10m", "./history?since=10m"),
+            ("/login", "https://other.example//other.example/locks", "./locks"),
+            ("/login", $"{server.Address}commands/srst", "./"),
+            ("/login", $"{server.Address}logout", "./"),
+            ("/login", "not an address", "./"),
+            ("/login", null, "./"),
+            ("/login/", null, "../"),
+        ];
+
+        foreach (var (login, from, to) in cases)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, login);
+            if (from is not null) request.Headers.TryAddWithoutValidation("Referer", from);
+            using var response = await http.SendAsync(request);
+            Assert.Equal((from, to), (from, response.Headers.Location?.OriginalString));
+        }
+    }
+
+    [ToolFact]
+    public async Task Logging_in_returns_to_the_page_that_needed_it()
+    {
+        await using var server = await AdminServer.StartAsync(hasPages: true);
+        await using var zab = await Client.ZabClient.ConnectAsync(server.Clients);
+        await zab.CreateAsync(
+            "/plan", "dinner"u8.ToArray(), acl: [new(Client.Permissions.All, "digest", Id("ann:secret"))]);
+        await using var browser = await Browsing.StartAsync();
+        var page = await browser.OpenAsync(
+            $"{server.Address}tree", new() { HttpCredentials = new() { Username = "ann", Password = "secret" } });
+        await page.Locator("[role=treeitem][title='/plan']").ClickAsync();
+        await Expect(page.Locator("main")).ToContainTextAsync("You may not read this znode.");
+
+        await page.Locator("nav").GetByText("Log in", new() { Exact = true }).ClickAsync();
+
+        await Expect(page.Locator("pre.code")).ToHaveTextAsync("dinner");
+    }
+
     private static string Id(string credentials) => DigestId.Of(Encoding.UTF8.GetBytes(credentials));
 
     [Fact]
