@@ -18,6 +18,15 @@ internal sealed record ClientOrder(ClientColumn Column, bool IsDescending)
 {
     public static ClientOrder Busiest { get; } = new(ClientColumn.Rate, IsDescending: true);
 
+    /// <summary>Names the order in a URL.</summary>
+    public string Key => IsDescending ? $"-{Column}" : $"{Column}";
+
+    /// <summary>Parses a <see cref="Key"/>; anything else is <see cref="Busiest"/>.</summary>
+    public static ClientOrder Parse(string? key) =>
+        Enum.TryParse<ClientColumn>(key?.TrimStart('-'), out var column) && Enum.IsDefined(column)
+            ? new ClientOrder(column, key!.StartsWith('-'))
+            : Busiest;
+
     /// <summary>Returns the order after a click on a column's heading.</summary>
     public ClientOrder Toggle(ClientColumn column) => new(column, column == Column
         ? !IsDescending
