@@ -11,8 +11,6 @@ internal sealed record OmittedRows(string Path, int Count);
 /// <param name="Written">When its data was last written, if that is what differs and the stat is readable.</param>
 public sealed record ChangeRow(string Path, ZnodeDifferences Kind, HistoryPosition? Written = null)
 {
-    private const int SequenceLength = 10;
-
     /// <summary>The last change that explains the difference; null if it is unknown.</summary>
     public HistoryChange? Last { get; init; }
 
@@ -29,9 +27,8 @@ public sealed record ChangeRow(string Path, ZnodeDifferences Kind, HistoryPositi
 
     public bool IsDeleted => Has(ZnodeDifferences.Deleted);
 
-    /// <summary>True for a created or deleted znode whose name ends with a sequence number, as in queues and locks.</summary>
-    public bool IsQueueEntry => (IsCreated || IsDeleted) && Path.Length > SequenceLength
-        && !Path.AsSpan(^SequenceLength).ContainsAnyExceptInRange('0', '9');
+    /// <summary>True for a created or deleted entry of a queue or lock.</summary>
+    public bool IsQueueEntry => (IsCreated || IsDeleted) && RecipeEntry.Is(Path);
 
     public string Sign => IsCreated ? "+" : IsDeleted ? "−" : "~";
 
@@ -51,6 +48,18 @@ public sealed record ChangeRow(string Path, ZnodeDifferences Kind, HistoryPositi
         difference.After is { IsHidden: false, Stat: var stat } && !difference.Kind.HasFlag(ZnodeDifferences.Acl)
             ? new HistoryPosition(stat.ModifiedZxid, DateTimeOffset.FromUnixTimeMilliseconds(stat.ModifiedTime))
             : null);
+
+    /// <summary>Returns the difference that one change made.</summary>
+    public static ChangeRow Of(HistoryChange change)
+    {
+        var kind = change.Operation switch
+        {
+            HistoryOperation.Create => ZnodeDifferences.Created,
+            HistoryOperation.SetAcl => ZnodeDifferences.Acl,
+            _ => change.IsDeletion ? ZnodeDifferences.Deleted : ZnodeDifferences.Data,
+        };
+        return new ChangeRow(change.Path, kind) { Last = change };
+    }
 
     /// <summary>True if a change of this znode can have caused the difference.</summary>
     public bool IsExplainedBy(HistoryChange change) => change.Operation switch

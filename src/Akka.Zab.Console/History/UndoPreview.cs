@@ -11,22 +11,23 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
 {
     private const int MaxListed = 5;
 
-    /// <summary>Describes the plan for the znode at <paramref name="path"/>.</summary>
-    public static UndoPreview Of(string path, UndoPlan plan)
+    /// <summary>Describes the plan of an undo.</summary>
+    public static UndoPreview Of(UndoTarget target, UndoPlan plan)
     {
+        var path = target.Path;
         IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) =>
             First(all, note => note.Path == path ? note.Message : $"{note.Path}: {note.Message}", rest);
 
         if (plan.Conflicts.Count > 0) return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")]);
         if (plan.TransactionCount == 0)
         {
-            return new UndoPreview(
-                false,
-                plan.Skipped.Count > 0 ? [.. notes(plan.Skipped, "left out")] : ["It is already as it was then."]);
+            string[] reasons = [.. notes(plan.Skipped, "left out"), .. notes(plan.Warnings, "with warnings")];
+            return new UndoPreview(false, reasons is [] ? [$"It is already as it was {target.When}."] : reasons);
         }
         return new UndoPreview(
             true,
             [
+                .. Scope(target, plan),
                 .. First(plan.Steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
                 .. notes(plan.Skipped, "left out"),
                 .. notes(plan.Warnings, "with warnings"),
@@ -36,6 +37,17 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
                     : $"Takes {plan.TransactionCount} transactions, and stops if someone changes one of the znodes first.",
             ],
             plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)));
+    }
+
+    /// <summary>Names the time that the undo returns to, and the later writes that it affects.</summary>
+    private static IEnumerable<string> Scope(UndoTarget target, UndoPlan plan)
+    {
+        var what = plan.Steps.Count(step => ZnodePath.IsWithin(step.Path, target.Path)) > 1 ? "subtree" : "znode";
+        yield return $"Returns the {what} to how it was {target.When}.";
+        if (target.Options.LastValues) yield return "Znodes that were written during the deletion get their last data.";
+        var losesWrites = plan.Steps.Any(step => step is { Actions: not UndoActions.AdvanceCounter, Current: { } now }
+            && ZnodePath.IsWithin(step.Path, target.Path) && now.Stat.ModifiedZxid > target.Undone);
+        if (losesWrites) yield return "Also reverts what was written there after this change.";
     }
 
     private static IEnumerable<string> First<T>(IReadOnlyList<T> all, Func<T, string> describe, string rest) =>
@@ -50,7 +62,7 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         bool has(UndoActions action) => step.Actions.HasFlag(action);
         if (has(UndoActions.Delete))
             return has(UndoActions.Create) ? $"Deletes {name}, and creates it again as it was." : $"Deletes {name}.";
-        if (has(UndoActions.Create)) return $"Creates {name} again with the same data and permissions.";
+        if (has(UndoActions.Create)) return $"Creates {name} again with its data and permissions.";
         var permissions = has(UndoActions.SetAcl) ? $"Restores the permissions of {name}." : "";
         if (!has(UndoActions.SetData) || step is not { Current: { } current, Restored: { } restored })
             return permissions.Length > 0 ? permissions : $"Advances the sequence counter of {name}.";

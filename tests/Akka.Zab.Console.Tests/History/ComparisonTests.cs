@@ -29,7 +29,7 @@ public class ComparisonTests
     {
         var comparison = await CompareAsync(
             [
-                Differs("/a", ZnodeDifferences.Data), Differs("/q/task-0000000007", ZnodeDifferences.Created),
+                Differs("/a", ZnodeDifferences.Data), Differs("/q/queue-0000000007", ZnodeDifferences.Created),
                 Differs("/secret", ZnodeDifferences.Hidden),
             ],
             Changes());
@@ -41,7 +41,8 @@ public class ComparisonTests
         Assert.Equal("2 znodes differ from 12 Mar, 14:00", comparison.Heading(withQueues: true, _then.AddDays(1)).Title);
         Assert.Equal(1, comparison.Hidden);
         Assert.Equal(["/a"], comparison.Find("", withQueues: false).Select(static row => row.Path));
-        Assert.Equal(["/q/task-0000000007"], comparison.Find("TASK", withQueues: true).Select(static row => row.Path));
+        Assert.Equal(
+            ["/q/queue-0000000007"], comparison.Find("QUEUE", withQueues: true).Select(static row => row.Path));
     }
 
     [Fact]

@@ -60,7 +60,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
 
         await zab.MultiAsync(
             [.. Enumerable.Range(0, 20)
-                .Select(static _ => new Create("/shop/task-", null, Acl.Open, CreateMode.PersistentSequential))]);
+                .Select(static _ => new Create("/shop/qn-", null, Acl.Open, CreateMode.PersistentSequential))]);
         await zab.SetDataAsync("/shop/private", Bytes("classified too"));
         await zab.CreateAsync("/shop/private/classified", null);
         await zab.SetDataAsync("/shop/fixed", Bytes("b"));
@@ -109,6 +109,12 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
         await Expect(Rows).ToHaveCountAsync(10);
         await page.GetByLabel("Filter by path").FillAsync("img");
         await Expect(Rows).ToHaveCountAsync(2);
+        await Button($"{Deleted}/key").ClickAsync();
+        await Expect(page.Locator("#diff h2")).ToHaveTextAsync($"{Deleted}/key");
+        await page.ReloadAsync();
+        await Expect(Rows).ToHaveCountAsync(2);
+        await Expect(Heading).ToContainTextAsync("25 znodes differ");
+        await Expect(page.Locator("#diff h2")).ToHaveTextAsync($"{Deleted}/key");
 
         await page.SetViewportSizeAsync(400, 800);
         Assert.Equal(400, await page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
@@ -142,6 +148,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
     {
         await OpenAsync($"history?since={_then}");
         await Expect(page.Locator(".would")).ToContainTextAsync("Sets max back to 4000, as version 2.");
+        await Expect(page.Locator(".would")).ToContainTextAsync(new Regex("how it was at [^.]+ UTC"));
         await zab.SetDataAsync(Limits, Bytes("""{"max":6000}"""));
         await ConfirmUndoAsync();
         await Expect(page.Locator("#diff [role=alert]")).ToBeVisibleAsync();
