@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Server.Tests.Manual;
 using Akka.Zab.Server.Tests.Settings;
 
@@ -77,6 +79,19 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
         Assert.True(exitCode == 0, errors);
         return output;
     }
+
+    /// <summary>Returns TLS options that trust the CA, with the client certificate in a file or none.</summary>
+    public SslClientAuthenticationOptions Tls(string? certificate) => new()
+    {
+        ClientCertificates =
+            certificate is null ? null : [X509CertificateLoader.LoadPkcs12FromFile(PathOf(certificate), "")],
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(PathOf("clients/ca.pem")) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
+    };
 
     /// <summary>Kills a server, unless it has exited.</summary>
     public async Task KillAsync(int id)

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
@@ -31,7 +29,7 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
             _servers.Hosts,
             new ZabClientOptions
             {
-                Tls = Tls("clients/app.p12"),
+                Tls = _servers.Tls("clients/app.p12"),
                 SessionTimeout = TimeSpan.FromSeconds(40),
                 ConnectTimeout = Hang.Limit,
             });
@@ -79,7 +77,8 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
         await AsAdminAsync("$ZAB get /alive");
         await _servers.CloseRootAsync();
         await using var orders = await ZabClient.ConnectAsync(
-            $"127.0.0.1:{_servers.ClientPort}/orders", new ZabClientOptions { Tls = Tls("clients/orders.p12") });
+            $"127.0.0.1:{_servers.ClientPort}/orders",
+            new ZabClientOptions { Tls = _servers.Tls("clients/orders.p12") });
         await new ZabQueue(orders, "/queue").EnqueueAsync([1]);
         await orders.CreatePathAsync("/leases");
         await using var hold = await new ZabMutex(orders, "/lock").AcquireAsync();
@@ -127,21 +126,10 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
 
     private async Task<HttpStatusCode> GetAsync(string path, string user, string passwordFolder)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Tls(null), UseProxy = false });
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = _servers.Tls(null), UseProxy = false });
         var password = File.ReadAllText(PathOf($"{passwordFolder}/password")).Trim();
         http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
         using var response = await http.GetAsync($"https://127.0.0.1:{_servers.HttpPort}{path}");
         return response.StatusCode;
     }
-
-    private SslClientAuthenticationOptions Tls(string? certificate) => new()
-    {
-        ClientCertificates = certificate is null ? null : [X509CertificateLoader.LoadPkcs12FromFile(PathOf(certificate), "")],
-        CertificateChainPolicy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(PathOf("clients/ca.pem")) },
-            RevocationMode = X509RevocationMode.NoCheck,
-        },
-    };
 }
