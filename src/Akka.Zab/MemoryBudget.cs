@@ -46,6 +46,12 @@ internal sealed record MemoryBudget(long Available, int Members)
     /// <summary>The number of Akka clients in other processes, at about the cost of a ZooKeeper client.</summary>
     public long MaxAkkaConnections => Available / (32 << 10);
 
+    /// <summary>Frames in the Akka port's buffers, except those of servers. The longest reply must fit.</summary>
+    public long MaxAkkaBuffers => Math.Max(Available / 4, 32 * MiB);
+
+    /// <summary>The number of sessions. That is room for the clients of several servers, at under 1 KiB each.</summary>
+    public long MaxSessions => Available / (4 << 10);
+
     /// <summary>The number of open console pages.</summary>
     public int MaxConsolePages => (int)Math.Clamp(Available / (4 * MiB), 16, 1000);
 

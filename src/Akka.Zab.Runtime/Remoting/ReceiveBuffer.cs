@@ -24,6 +24,9 @@ internal sealed class ReceiveBuffer(Frames frames)
     /// <summary>True if the last read has filled the shared buffer, so that more data is probably waiting.</summary>
     public bool IsFull => _large is null && Free.IsEmpty;
 
+    /// <summary>The memory of a large frame that is incomplete, in bytes.</summary>
+    public int LargeBytes => _large?.Length ?? 0;
+
     private byte[] Current => _large ?? _shared;
 
     /// <summary>Accepts the bytes that were read into <see cref="Free"/>.</summary>

@@ -38,6 +38,9 @@ internal sealed class RawPeer : IDisposable
     /// <summary>Every message that the server has sent.</summary>
     public ConcurrentQueue<Remoting.Envelope> Received { get; } = [];
 
+    /// <summary>The peer reads no further frame until this task completes.</summary>
+    public Task ReadsAfter { get; set; } = Task.CompletedTask;
+
     public Task Closed { get; private set; } = Task.CompletedTask;
 
     /// <summary>Connects, and waits for the server's handshake or the end of the connection.</summary>
@@ -58,11 +61,13 @@ internal sealed class RawPeer : IDisposable
     public void Tell(string path, Payload message, ulong? sequence = null) =>
         Send(new Remoting.Envelope($"{_server}{path}", Actor, message, sequence).Write());
 
-    public void Send(Proto frame)
+    public void Send(Proto frame) => SendBytes([.. BitConverter.GetBytes(frame.Length), .. frame.Bytes.Span]);
+
+    public void SendBytes(byte[] bytes)
     {
         try
         {
-            lock (_unread) _socket.Client.Send([.. BitConverter.GetBytes(frame.Length), .. frame.Bytes.Span]);
+            lock (_unread) _socket.Client.Send(bytes);
         }
         catch (SocketException)
         {
@@ -94,7 +99,7 @@ internal sealed class RawPeer : IDisposable
         _socket.Dispose();
     }
 
-    private static async Task ReadAsync(TcpClient socket, Action<Proto> take)
+    private async Task ReadAsync(TcpClient socket, Action<Proto> take)
     {
         try
         {
@@ -102,6 +107,7 @@ internal sealed class RawPeer : IDisposable
             while (true)
             {
                 await stream.ReadExactlyAsync(header);
+                await ReadsAfter;
                 var frame = new byte[BinaryPrimitives.ReadInt32LittleEndian(header)];
                 await stream.ReadExactlyAsync(frame);
                 take(new Proto(frame));
