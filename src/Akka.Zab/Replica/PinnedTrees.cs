@@ -13,9 +13,6 @@ internal sealed class PinnedTrees(TreeRules rules, TimeProvider time)
 
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
-    // An estimate of the map pages that one transaction replaces.
-    private const int PageBytes = 2 << 10;
-
     private static readonly ErrorReply Skipped = new(PinnedRead.Skipped);
 
     private readonly long _budget = Math.Clamp(rules.MaxBytes / 4, 16 << 20, 256 << 20);
@@ -48,7 +45,7 @@ internal sealed class PinnedTrees(TreeRules rules, TimeProvider time)
     public void Committed(TxnBatch[] batches, ZnodeTree current)
     {
         if (_byAge.Count == 0) return;
-        foreach (var batch in batches) _written += batch.Bytes.Length + ((long)batch.Count * PageBytes);
+        _written += Footprint.WrittenBy(batches);
         Trim(current);
     }
 

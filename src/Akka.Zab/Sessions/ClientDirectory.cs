@@ -25,6 +25,9 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
     private readonly Dictionary<long, int> _deletedEarly = [];
     private (long Zxid, TxnAuthor?[] Authors) _decoded;
 
+    /// <summary>The sessions of the ensemble. It lags by one opened or closed session.</summary>
+    public int SessionCount { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     public void Add(ClientRecord client) => _own[client.Session] = client;
 
     public void Remove(long session) => _own.TryRemove(session, out _);
@@ -53,6 +56,7 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
 
     public void Reset(ZnodeTree tree)
     {
+        SessionCount = tree.SessionCount;
         _decoded = default;
         _deletedEarly.Clear();
         foreach (var session in _addresses.Keys)
@@ -61,6 +65,7 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
 
     public void Applying(in LoggedTxn txn, TxnBatch batch, ZnodeTree tree, bool isServing)
     {
+        SessionCount = tree.SessionCount;
         var (header, session) = (txn.Header, txn.Header.SessionId);
         switch (txn.Body)
         {

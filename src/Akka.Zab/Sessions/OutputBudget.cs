@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
 
@@ -28,6 +29,10 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
     // All watchers get the same object, so an event counts once, until its last holder has sent it.
     private readonly Dictionary<WatchEvent, int> _events = new(ReferenceEqualityComparer.Instance);
     private readonly WaitingValues _values = new();
+
+    // The deliveries with a list of children, oldest first, and the value of _replaced when each was added.
+    private readonly LinkedList<(Account Holder, long Replaced)> _lists = [];
+    private long _replaced;
     private long _used;
 
     /// <summary>The limit in bytes.</summary>
@@ -38,7 +43,27 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
 
     private bool HasTooManyValues => _values.Bytes - limit > maxTree;
 
-    private Delivery Take(ClientOutput[] outputs)
+    /// <summary>
+    /// Accounts for bytes that a commit has removed from the tree. A waiting list of children keeps its version of the
+    /// subtree alive, so this may drop connections.
+    /// </summary>
+    public void TreeChanged(long replacedBytes)
+    {
+        var replaced = Interlocked.Add(ref _replaced, replacedBytes);
+        // A count that is out of date is corrected by the next commit.
+        if (_lists.Count < 2) return;
+        lock (_lock)
+        {
+            // The oldest list is exempt, so that one reader finishes at any write rate. It retains at most one tree.
+            while (_lists.First?.Next?.Value is { } second && replaced - second.Replaced > limit) second.Holder.Drop();
+        }
+    }
+
+    private static bool RefersToSubtree(IZabMessage content) =>
+        content is ChildrenReply { Names: ChildNames }
+        || (content is MultiReply multi && multi.Results.Any(RefersToSubtree));
+
+    private Delivery Take(ClientOutput[] outputs, Account holder)
     {
         var (own, shared) = (ArrayBytes + ((long)SlotBytes * outputs.Length), 0L);
         foreach (ref readonly var output in outputs.AsSpan())
@@ -54,13 +79,16 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
         }
         _used += own;
         _values.Add(outputs);
-        return new Delivery(outputs, own, own + shared);
+        var hasList = Array.Exists(outputs, static output => RefersToSubtree(output.Content));
+        var list = hasList ? _lists.AddLast((holder, Volatile.Read(ref _replaced))) : null;
+        return new Delivery(outputs, own, own + shared, list);
     }
 
     private void Return(in Delivery delivery)
     {
         _used -= delivery.OwnBytes;
         _values.Remove(delivery.Outputs);
+        if (delivery.List is { } list) _lists.Remove(list);
         if (delivery.Bytes == delivery.OwnBytes) return;
         foreach (ref readonly var output in delivery.Outputs.AsSpan())
         {
@@ -72,7 +100,8 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
         if (_events is { Count: 0, Capacity: > KeptCapacity }) _events.TrimExcess();
     }
 
-    private readonly record struct Delivery(ClientOutput[] Outputs, long OwnBytes, long Bytes);
+    private readonly record struct Delivery(
+        ClientOutput[] Outputs, long OwnBytes, long Bytes, LinkedListNode<(Account Holder, long Replaced)>? List);
 
     /// <summary>The output that waits for one connection. Its owner must call <see cref="Clear"/> in the end.</summary>
     /// <param name="budget">The server's budget.</param>
@@ -94,7 +123,7 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
             {
                 if (_isDropped) return;
                 if (_bytes == 0) budget._holders.Add(this);
-                var delivery = budget.Take(outputs);
+                var delivery = budget.Take(outputs, this);
                 (_deliveries ??= new()).Enqueue(delivery);
                 _bytes += delivery.Bytes;
                 DropLargest();
@@ -125,6 +154,15 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
             }
         }
 
+        /// <summary>Releases all output, and ends the connection. The caller holds the budget's lock.</summary>
+        internal void Drop()
+        {
+            _isDropped = true;
+            Clear();
+            // The caller may hold its connection's lock, and must not take another's.
+            ThreadPool.UnsafeQueueUserWorkItem(static drop => drop(), _onDrop, preferLocal: false);
+        }
+
         private void DropLargest()
         {
             while (budget._used > Limit)
@@ -145,13 +183,5 @@ internal sealed class OutputBudget(long limit = 32 << 20, long maxTree = long.Ma
         }
 
         private double ShareOfValues() => _deliveries!.Sum(delivery => budget._values.ShareOf(delivery.Outputs));
-
-        private void Drop()
-        {
-            _isDropped = true;
-            Clear();
-            // The caller may hold its connection's lock, and must not take another's.
-            ThreadPool.UnsafeQueueUserWorkItem(static drop => drop(), _onDrop, preferLocal: false);
-        }
     }
 }

@@ -126,6 +126,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>The connections of Akka clients in other processes at which new sessions are refused.</summary>
     public long MaxAkkaConnections { get; init; } = int.MaxValue;
 
+    /// <summary>The sessions of the ensemble, with this server's local ones, at which new ones are refused.</summary>
+    public long MaxSessions { get; init; } = int.MaxValue;
+
     /// <summary>Bounds the replies and events that wait for the clients of all ports.</summary>
     public OutputBudget Outputs { get; init; } = new();
 

@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
@@ -86,6 +87,46 @@ public sealed class OutputBudgetTests
         Open().Add(Read(new byte[256]));
 
         Assert.InRange(_budget.Used, 400, 500);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_list_is_dropped_when_writes_have_replaced_too_much_unless_it_is_the_oldest(bool isMulti)
+    {
+        var dropped = new TaskCompletionSource<string>();
+        new OutputBudget.Account(_budget, () => dropped.SetResult("oldest")).Add(List(isMulti));
+        var one = _budget.Used;
+        new OutputBudget.Account(_budget, () => dropped.SetResult("second")).Add(List(isMulti));
+        _budget.TreeChanged(100_000);
+        new OutputBudget.Account(_budget, () => dropped.SetResult("newest")).Add(List(isMulti));
+        Assert.Equal(3 * one, _budget.Used);
+
+        _budget.TreeChanged(1);
+
+        Assert.Equal(2 * one, _budget.Used);
+        Assert.Equal("second", await dropped.Task.WaitAsync(Hang.Limit));
+    }
+
+    [Fact]
+    public void Readers_that_make_progress_list_beside_any_number_of_writes()
+    {
+        OutputBudget.Account[] readers = [Open(), Open(), Open()];
+        foreach (var reader in readers) reader.Add(List());
+        var used = _budget.Used;
+
+        for (var round = 0; round < 100; round++)
+        {
+            _budget.TreeChanged(90_000);
+            foreach (var reader in readers) reader.Add(List());
+            foreach (var reader in readers) reader.RemoveOldest();
+        }
+
+        Assert.Equal(used, _budget.Used);
+    }
+
+    private static ClientOutput[] List(bool isMulti = false)
+    {
+        var reply = new ChildrenReply(new ChildNames(default), default);
+        return [new(1, 1, isMulti ? new MultiReply([reply]) : reply)];
     }
 
     private static ClientOutput[] Read(byte[] value, bool isMulti = false)

@@ -17,7 +17,7 @@ public class MemorySettingsTests
     public void The_limits_of_clients_follow_the_memory()
     {
         var sessions = Read("memory.available = 192MiB").Sessions;
-        Assert.Equal(6144, sessions.MaxAkkaConnections);
+        Assert.Equal((6144, 49_152), (sessions.MaxAkkaConnections, sessions.MaxSessions));
 
         // The tree has 36 MiB, waiting output 32 MiB, and the watches 72 MiB.
         var reader = new OutputBudget.Account(sessions.Outputs, static () => { });

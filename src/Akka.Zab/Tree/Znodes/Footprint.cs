@@ -20,6 +20,9 @@ internal static class Footprint
     // The slot in a half-full page, the packed stat, and the headers of the arrays for head and data.
     private const int OfLeaf = 128;
 
+    // The map pages that one transaction replaces.
+    private const int OfReplacedPages = 2 << 10;
+
     private const int OfIndexEntry = 64;
     private const int OfAclList = 64;
     private const int OfAclEntry = 96;
@@ -35,6 +38,17 @@ internal static class Footprint
 
     /// <summary>A path in the index of ephemeral znodes, or of znodes with a lifetime.</summary>
     public static long OfIndexed(string path) => OfIndexEntry + ((long)sizeof(char) * path.Length);
+
+    /// <summary>
+    /// What committing these batches allocates. Minus the growth of the tree, that is what only its earlier versions
+    /// still refer to.
+    /// </summary>
+    public static long WrittenBy(TxnBatch[] batches)
+    {
+        var bytes = 0L;
+        foreach (var batch in batches) bytes += batch.Bytes.Length + ((long)batch.Count * OfReplacedPages);
+        return bytes;
+    }
 
     /// <summary>An upper bound on what a transaction adds to any tree; 0 if it is never refused for its size.</summary>
     public static long MostAddedBy(Txn txn)
