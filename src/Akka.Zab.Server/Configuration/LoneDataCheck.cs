@@ -40,7 +40,7 @@ internal static class LoneDataCheck
             : null;
 
     private static bool IsOnlyVoter(ZabSettings settings) =>
-        Wiring.Ensemble(settings).Quorum.Voters.Equals(new ServerSet(settings.ServerId));
+        Wiring.Ensemble(settings).Quorum.IsSoleVoter(settings.ServerId);
 
     /// <summary>Returns null unless the folder has the intact SQLite files of this server, and it is stopped.</summary>
     private static Recovered? ReadJournal(ZabSettings settings)

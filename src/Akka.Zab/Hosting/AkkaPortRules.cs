@@ -12,7 +12,7 @@ namespace Akka.Zab.Hosting;
 /// <param name="settings">The member's settings.</param>
 internal sealed class AkkaPortRules(Address own, Config config, ZabSettings settings)
 {
-    private const string Tcp = "akka.remote.dot-netty.tcp";
+    private const string Tcp = TransportSettings.Path;
 
     /// <summary>Explains that any process on the network could act as a server; null if none can, or may.</summary>
     public string? MissingSecret =>

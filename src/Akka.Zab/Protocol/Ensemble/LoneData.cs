@@ -16,7 +16,7 @@ internal static class LoneData
     public static HistoryConflictException? FindRefusal(
         int self, Ensemble configured, bool reconfigurable, Recovered stored)
     {
-        var isConfiguredAlone = configured.Quorum.Voters.Equals(new ServerSet(self));
+        var isConfiguredAlone = configured.Quorum.IsSoleVoter(self);
         if (stored is { Vote: VoteState.Begins, EnsembleId: 0 })
         {
             return isConfiguredAlone && stored.PendingCommand is { IsAlone: false }

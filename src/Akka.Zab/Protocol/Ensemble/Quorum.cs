@@ -18,6 +18,9 @@ internal interface IQuorum
 
     /// <summary>Whether a server may be elected. One whose vote has no weight may not.</summary>
     bool CanLead(int server) => Voters.Contains(server);
+
+    /// <summary>True if no other server votes.</summary>
+    bool IsSoleVoter(int server) => Voters.Equals(new ServerSet(server));
 }
 
 /// <summary>More than half of the voters.</summary>
