@@ -3,7 +3,17 @@ using Akka.Event;
 
 namespace Akka.Zab.Client.Actors;
 
-/// <summary>The locks and candidacies of a client actor, by owner.</summary>
+/// <summary>The kinds of <see cref="Claim"/>, of which an actor can have one each on a path.</summary>
+internal enum ClaimKind
+{
+    Lock,
+    Election,
+    Group,
+    Subtree,
+    Leader,
+}
+
+/// <summary>The claims of a client actor, by owner.</summary>
 /// <param name="self">The client actor, which passes each <see cref="Ended"/> to <see cref="OnEnded"/>.</param>
 internal sealed class Claims(IActorRef self)
 {
@@ -13,23 +23,24 @@ internal sealed class Claims(IActorRef self)
     /// <summary>Starts a claim, unless the owner already has one with this key.</summary>
     public void Start(Key key, IActorRef sender, Claim claim)
     {
-        if (_claims.TryGetValue(key, out var earlier) && earlier.TryRepeat(sender)) return;
+        if (_claims.TryGetValue(key, out var earlier) && earlier.TryRepeat(claim, sender)) return;
         _claims[key] = claim;
         _byOwner.Add(key.Owner, key);
-        claim.Start(earlier?.Finished ?? Task.CompletedTask);
-        claim.Finished.PipeTo(self, success: () => new Ended(key, claim), failure: _ => new Ended(key, claim));
+        claim.Start(earlier?.Vacated ?? Task.CompletedTask);
+        claim.Vacated.PipeTo(self, success: () => new Ended(key, claim));
     }
 
-    /// <summary>Stops a claim, and answers when it has been released.</summary>
-    public void Stop(Key key, object request, IActorRef sender, object answer)
+    /// <summary>Stops the claims with these keys, and answers when they have been released.</summary>
+    public void Stop(Key[] keys, object request, IActorRef sender, object answer)
     {
-        if (!_claims.TryGetValue(key, out var claim))
+        var claims = keys.Where(_claims.ContainsKey).Select(key => _claims[key]).ToList();
+        if (claims.Count == 0)
         {
             sender.Answer(answer, self);
             return;
         }
-        claim.Stop(isAbandoned: false);
-        claim.Finished.ContinueWith(
+        foreach (var claim in claims) claim.Stop(isAbandoned: false);
+        Task.WhenAll(claims.Select(static claim => claim.Finished)).ContinueWith(
             finished => sender.Answer(
                 finished.Exception is { } failure ? new Status.Failure(failure.InnerExceptions[0], request) : answer,
                 self),
@@ -39,7 +50,7 @@ internal sealed class Claims(IActorRef self)
     /// <summary>Stops the claims of an actor that has stopped.</summary>
     public void Forget(IActorRef owner)
     {
-        foreach (var key in _byOwner[owner]) _claims[key].Stop(isAbandoned: false);
+        foreach (var key in _byOwner[owner]) _claims[key].Forget();
     }
 
     /// <summary>Stops all claims, because the client actor stops. Holders have been told when this returns.</summary>
@@ -60,7 +71,7 @@ internal sealed class Claims(IActorRef self)
         _byOwner.Remove(ended.Key.Owner, ended.Key);
     }
 
-    internal readonly record struct Key(IActorRef Owner, string Path, bool IsElection);
+    internal readonly record struct Key(IActorRef Owner, string Path, ClaimKind Kind);
 
     internal sealed record Ended(Key Key, Claim Claim) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 }

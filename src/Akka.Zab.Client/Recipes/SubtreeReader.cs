@@ -16,6 +16,9 @@ internal sealed class SubtreeReader(ZabClient zab, SubtreeEvents events, Cancell
     /// <summary>False once the server is known to lack <see cref="PinnedRead"/>.</summary>
     public bool CanPin { get; private set; } = true;
 
+    /// <summary>The path whose refused read throws; other unreadable znodes count as missing.</summary>
+    public string? RequiredPath { get; init; }
+
     /// <summary>Reads znodes into a draft. Returns early if the events have a gap.</summary>
     /// <param name="paths">The znodes.</param>
     /// <param name="draft">Receives the results.</param>
@@ -107,6 +110,8 @@ internal sealed class SubtreeReader(ZabClient zab, SubtreeEvents events, Cancell
         {
             var result = results[next++];
             if (result is ErrorReply { Error: PinnedRead.Skipped }) break;
+            if (result is ErrorReply { Error: ZabError.NoAuth } refused && path == RequiredPath)
+                throw refused.ToException(path);
             var znode = result is DataReply { Data: var data, Stat: var stat }
                 ? new CachedZnode(data, stat.CreatedZxid, stat.ModifiedZxid, stat.Version)
                 : null;

@@ -48,7 +48,11 @@ public sealed class ZabGroup
     /// <param name="name">The member's name: one component of a path.</param>
     /// <param name="data">The member's data; null for none.</param>
     /// <param name="cancellation">Cancels the wait; a membership that was created meanwhile is removed.</param>
-    /// <remarks>After a connection loss, checks whether the join succeeded.</remarks>
+    /// <remarks>
+    /// After a connection loss, checks whether the join succeeded. The membership does not return after an expiry, and
+    /// a restarted process finds its name taken until its previous session expires. To list a live process, use a
+    /// <see cref="ZabPresence"/> below the group's path, which handles both.
+    /// </remarks>
     /// <exception cref="NodeExistsException">
     /// The name is taken. Wait until that member leaves, or choose another name.
     /// </exception>

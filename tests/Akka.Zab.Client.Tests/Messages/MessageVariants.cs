@@ -32,6 +32,12 @@ internal static class MessageVariants
         _ when type == typeof(Request) || type == typeof(WriteRequest) =>
             [new SetData("/a", [1]), new SetData("/a", [2]), new Delete("/a")],
         _ when type == typeof(Reply) => [new DataReply([1], default), new DataReply([2], default), new DoneReply()],
+        _ when type == typeof(FollowedState) =>
+        [
+            new FollowedState("/a"), new FollowedState("/b"), new FollowedState("/a", ("/a", [5]), ("/a/b", [5])),
+            new FollowedState("/a", ("/a", [5]), ("/a/c", [5])),
+            .. Of(typeof(byte[])).Select(data => new FollowedState("/a", ("/a", (byte[]?)data))),
+        ],
         { IsEnum: true } => [.. Enum.GetValues(type).Cast<object>().Distinct().Take(2)],
         { GenericTypeArguments: [var item] } when type.IsAssignableFrom(item.MakeArrayType()) =>
             [.. Arrays(item, Of(item), 100_000)],

@@ -76,6 +76,10 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
                 await actor.SkipToAsync(typeof(WatchEvent));
                 Assert.Empty((await actor.ReceivedAsync()).OfType<WatchEvent>());
                 break;
+            case UseKind.Follow:
+                Assert.Equal(before, after);
+                Assert.Empty(await actor.ReceivedAsync());
+                break;
             case UseKind.State:
                 await actor.ReceivedAsync();
                 await actor.Tools.Front.GracefulStop(Timeout);
@@ -109,6 +113,7 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
 
         Assert.Equal(kind == UseKind.Hold ? 1 : 0, whileStopping);
         await UntilChildrenAsync(path, kind == UseKind.Write ? ActorUses.Writes : 0);
+        if (kind == UseKind.Follow) await UntilUnwatchedAsync(actor.Tools.Zab, path);
         if (kind is not (UseKind.Watch or UseKind.State)) return;
         var letters = new Probe(Sys);
         await LetReleasesPassAsync(actor.Tools.Zab);

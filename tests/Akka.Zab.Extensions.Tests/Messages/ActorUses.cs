@@ -20,11 +20,14 @@ internal sealed record ActorTools(
 
 internal enum UseKind
 {
-    /// <summary>The actor has a lock node below its znode.</summary>
+    /// <summary>The actor has a lock node or a listing below its znode.</summary>
     Hold,
 
     /// <summary>The actor receives the changes of its znode.</summary>
     Watch,
+
+    /// <summary>The actor receives the state of its znode.</summary>
+    Follow,
 
     /// <summary>The actor receives the state of the session.</summary>
     State,
@@ -76,6 +79,15 @@ internal static class ActorUses
         ["lock"] = Message<LockAcquired>(
             UseKind.Hold, static (self, tools) => new AcquireLock(tools.Path, self),
             nameof(AcquireLock), nameof(ReleaseLock), nameof(LockUnavailable), nameof(LockReleased), nameof(LockLost)),
+        ["shared lock"] = Message<LockAcquired>(
+            UseKind.Hold, static (self, tools) => new AcquireLock(tools.Path, self) { Shared = true }),
+        ["group"] = Message<GroupJoined>(
+            UseKind.Hold, static (self, tools) => new JoinGroup(tools.Path, "a", self) { Data = [1] },
+            nameof(JoinGroup), nameof(LeaveGroup)),
+        ["followed subtree"] = Message<FollowedState>(
+            UseKind.Follow, static (self, tools) => new Follow(tools.Path, self), nameof(Follow), nameof(Unfollow)),
+        ["followed leader"] = Message<FollowedLeader>(
+            UseKind.Follow, static (self, tools) => new FollowLeader(tools.Path, self), nameof(FollowLeader)),
         ["persistent watch"] = Message<DoneReply>(
             UseKind.Watch, static (_, tools) => new AddWatch(tools.Path, AddWatchMode.Persistent),
             nameof(AddWatch), nameof(RemoveWatches), nameof(CheckWatches), nameof(WatchEventsMissed)),

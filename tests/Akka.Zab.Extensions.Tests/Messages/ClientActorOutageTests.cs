@@ -29,6 +29,10 @@ public sealed class ClientActorOutageTests(ShortSessionServer server)
         await UntilChildrenAsync("/lock", 2);
         zab.Tell(new JoinElection("/leader", leader.Ref));
         var led = await leader.NextAsync<BecomeLeader>();
+        Probe member = new(Sys), follower = new(Sys), observer = new(Sys);
+        await member.AskAsync<GroupJoined>(zab, new JoinGroup("/group", "a", member.Ref) { Data = [1] });
+        await follower.AskAsync<FollowedState>(zab, new Follow("/group", follower.Ref));
+        await observer.AskAsync<FollowedLeader>(zab, new FollowLeader("/leader", observer.Ref));
 
         proxy.Become(Fault.Reset);
         Assert.Equal(ConnectionState.Disconnected, (await states.NextAsync<ConnectionStateChanged>()).State);
@@ -37,12 +41,16 @@ public sealed class ClientActorOutageTests(ShortSessionServer server)
         Assert.Equal(held.FencingToken, (await holder.NextAsync<LockLost>()).FencingToken);
         await leader.NextAsync<LostLeadership>();
         var queued = zab.Ask<WhoAmIReply>(new WhoAmI());
+        zab.Tell(new JoinGroup("/group", "a", member.Ref) { Data = [2] });
         proxy.Become(Fault.None);
 
         Assert.Contains(new Identity("digest", "alice"), (await queued).Identities);
         Assert.Equal(ConnectionState.Connected, (await states.NextAsync<ConnectionStateChanged>()).State);
         await waiter.NextAsync<LockAcquired>();
         Assert.True((await leader.NextAsync<BecomeLeader>()).FencingToken > led.FencingToken);
+        await member.NextAsync<GroupJoined>();
+        await follower.UntilAsync<FollowedState>(group => group.Children.Any(one => one.Data is [2]));
+        await observer.UntilAsync<FollowedLeader>(current => current.Leader?.FencingToken > led.FencingToken);
         await once.NextAsync<WatchEventsMissed>();
         await watcher.NextAsync<WatchEventsMissed>();
         await Other.CreateAsync("/a", []);

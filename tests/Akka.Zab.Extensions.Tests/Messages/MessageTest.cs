@@ -33,6 +33,10 @@ public abstract class MessageTest(OneServer server) : IAsyncLifetime
     protected Task UntilChildrenAsync(string path, int count) =>
         OneServer.UntilAsync(async () => ((await Other.ExistsAsync(path))?.ChildCount ?? 0) == count);
 
+    protected static Task UntilUnwatchedAsync(ZabClient zab, string path) => OneServer.UntilAsync(async () =>
+        await zab.CallAsync(new CheckWatches(path, WatchType.Any), default)
+            is ErrorReply { Error: ZabError.NoWatcher });
+
     /// <summary>A user actor whose messages the test reads in order.</summary>
     protected sealed class Probe
     {
@@ -45,6 +49,13 @@ public abstract class MessageTest(OneServer server) : IAsyncLifetime
         public Task<object> NextAsync() => _received.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
 
         public async Task<T> NextAsync<T>() => Assert.IsType<T>(await NextAsync());
+
+        /// <summary>Skips messages of this type until one matches.</summary>
+        public async Task<T> UntilAsync<T>(Func<T, bool> matches)
+        {
+            while (true)
+                if (await NextAsync<T>() is var message && matches(message)) return message;
+        }
 
         public async Task<T> FailureAsync<T>() => Assert.IsType<T>((await NextAsync<Status.Failure>()).Cause);
 

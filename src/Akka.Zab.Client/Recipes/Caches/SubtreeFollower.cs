@@ -27,6 +27,9 @@ internal sealed class SubtreeFollower : IDisposable
         _listener = zab.Hub.Listen(path, recursive: true, _events.Add);
     }
 
+    /// <summary>True to fail if the root may not be read, instead of showing it as missing.</summary>
+    public bool RequiresReadableRoot { get; init; }
+
     /// <summary>Runs until it is cancelled or fails, as it does when the session ends.</summary>
     public async Task FollowAsync()
     {
@@ -36,7 +39,10 @@ internal sealed class SubtreeFollower : IDisposable
                 .CallAsync(new AddWatch(_path, AddWatchMode.PersistentRecursive), _stop).ConfigureAwait(false);
             if (watched is ErrorReply refused) throw refused.ToException(_path);
             _events.Reset();
-            using var reader = new SubtreeReader(_zab, _events, _stop);
+            using var reader = new SubtreeReader(_zab, _events, _stop)
+            {
+                RequiredPath = RequiresReadableRoot ? _path : null,
+            };
             for (var isReload = true; !_events.HasGap; isReload = false)
             {
                 await UpdateAsync(reader, isReload).ConfigureAwait(false);

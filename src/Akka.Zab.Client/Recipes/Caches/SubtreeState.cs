@@ -9,16 +9,21 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class SubtreeState
 {
     private readonly ImmutableList<string> _recent;
-    private readonly long _changeCount;
+    // Identifies the cache, because only the counts of one cache can be compared.
+    private readonly object? _origin;
 
     private SubtreeState(
-        ImmutableSortedDictionary<string, CachedZnode> znodes, ImmutableList<string> recent, long changeCount) =>
-        (Znodes, _recent, _changeCount) = (znodes, recent, changeCount);
+        ImmutableSortedDictionary<string, CachedZnode> znodes, ImmutableList<string> recent, long changeCount,
+        object? origin) =>
+        (Znodes, _recent, ChangeCount, _origin) = (znodes, recent, changeCount, origin);
 
     public static SubtreeState Empty { get; } =
-        new(ImmutableSortedDictionary.Create<string, CachedZnode>(StringComparer.Ordinal), [], 0);
+        new(ImmutableSortedDictionary.Create<string, CachedZnode>(StringComparer.Ordinal), [], 0, null);
 
     public ImmutableSortedDictionary<string, CachedZnode> Znodes { get; }
+
+    /// <summary>The number of changes that have led to this state.</summary>
+    public long ChangeCount { get; }
 
     /// <summary>Returns the next state; a null znode is removed.</summary>
     public SubtreeState With(IEnumerable<(string Path, CachedZnode? Znode)> updates)
@@ -30,17 +35,17 @@ internal sealed class SubtreeState
             if (znode is null) znodes.Remove(path);
             else znodes[path] = znode;
         }
-        var changeCount = _changeCount + recent.Count - _recent.Count;
+        var changeCount = ChangeCount + recent.Count - _recent.Count;
         // Beyond this many changes, comparing all znodes is no more expensive.
         recent.RemoveRange(0, Math.Max(0, recent.Count - znodes.Count));
-        return new SubtreeState(znodes.ToImmutable(), recent.ToImmutable(), changeCount);
+        return new SubtreeState(znodes.ToImmutable(), recent.ToImmutable(), changeCount, _origin ?? new object());
     }
 
     /// <summary>The net changes since an earlier state: sets and deletions, then creations, each by path.</summary>
     public IReadOnlyList<ZnodeChange> ChangesSince(SubtreeState earlier)
     {
-        var missed = _changeCount - earlier._changeCount;
-        var paths = missed <= _recent.Count
+        var missed = ChangeCount - earlier.ChangeCount;
+        var paths = earlier._origin == _origin && missed >= 0 && missed <= _recent.Count
             ? _recent.GetRange(_recent.Count - (int)missed, (int)missed)
             : earlier.Znodes.Keys.Concat(Znodes.Keys);
         return [.. paths.Distinct(StringComparer.Ordinal)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 
 namespace Akka.Zab.Client.Recipes;
@@ -16,15 +17,19 @@ internal sealed class WatchedState<T>(T first) where T : class?
     // The source has no timer, and is not disposed so that several callers can stop at once.
     private readonly CancellationTokenSource _stop = new();
     private Task _following = Task.CompletedTask;
+    private TaskCompletionSource? _changed;
     private volatile T _current = first;
     private Exception? _failure;
-    private bool _ended;
+    private volatile bool _ended;
 
     /// <summary>The last published state.</summary>
     public T Current => _current;
 
     /// <summary>True once the initial load has finished.</summary>
     public bool IsLoaded => _loaded.Task.IsCompleted;
+
+    /// <summary>True once the watch loop has been stopped or has failed.</summary>
+    public bool HasEnded => _ended;
 
     /// <summary>Publishes a new state.</summary>
     public void Publish(T state)
@@ -33,6 +38,21 @@ internal sealed class WatchedState<T>(T first) where T : class?
         {
             _current = state;
             foreach (var reader in _readers) reader.Writer.TryWrite(state);
+            _changed?.TrySetResult();
+            _changed = null;
+        }
+    }
+
+    /// <summary>
+    /// Returns the current state, and a task that completes at the next one or at the end of the watch loop. Throws
+    /// once that loop has ended.
+    /// </summary>
+    public (T State, Task Changed) Observe()
+    {
+        lock (_lock)
+        {
+            if (_ended) ExceptionDispatchInfo.Throw(_failure ?? new OperationCanceledException());
+            return (_current, (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task);
         }
     }
 
@@ -52,6 +72,22 @@ internal sealed class WatchedState<T>(T first) where T : class?
         {
             await StopAsync().ConfigureAwait(false);
             throw;
+        }
+    }
+
+    /// <summary>Starts a watch loop that calls <paramref name="follow"/> again whenever the policy retries.</summary>
+    public Task LoadAsync(
+        SessionSource source, string path, RetryPolicy policy, Func<ZabClient, CancellationToken, Task> follow,
+        CancellationToken cancellationToken)
+    {
+        return LoadAsync(
+            source, path, stop => source.RetryAsync(zab => ResumeAsync(zab, stop), policy, stop), cancellationToken);
+
+        async Task ResumeAsync(ZabClient zab, CancellationToken stop)
+        {
+            // The new session's server may be behind the previous one's.
+            if (IsLoaded) await zab.SyncAsync(stop).ConfigureAwait(false);
+            await follow(zab, stop).ConfigureAwait(false);
         }
     }
 
@@ -109,6 +145,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
             _ended = true;
             _failure = failure;
             foreach (var reader in _readers) reader.Writer.TryComplete(failure);
+            _changed?.TrySetResult();
         }
         if (failure is null) _loaded.TrySetCanceled();
         else if (_loaded.TrySetException(failure)) _loaded.Task.Forget();
