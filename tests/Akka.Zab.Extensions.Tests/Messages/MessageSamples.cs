@@ -3,7 +3,6 @@ using Akka.Hosting;
 using Akka.Streams.Dsl;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
-using Akka.Zab.Client.Leadership;
 using Akka.Zab.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -32,17 +31,14 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
     }
 
     [Fact]
-    public async Task Watch_and_lead()
+    public async Task Follow_a_price()
     {
         var (zab, probe) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
-        await Other.CreateAsync("/config", [1]);
-        Sys.ActorOf(Props.Create(() => new ConfigReader(zab, probe.Ref)));
+        await Other.CreateAsync("/price", [1]);
+        Sys.ActorOf(Props.Create(() => new PriceReader(zab, probe.Ref)));
         Assert.Equal([1], await probe.NextAsync<byte[]>());
-        await Other.SetDataAsync("/config", [2]);
+        await Other.SetDataAsync("/price", [2]);
         Assert.Equal([2], await probe.NextAsync<byte[]>());
-
-        Sys.ActorOf(Props.Create(() => new Scheduler(zab, probe.Ref)));
-        Assert.True(await probe.NextAsync<long>() > 0);
     }
 
     [Fact]
@@ -105,37 +101,15 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
         }
     }
 
-    private sealed class ConfigReader : ReceiveActor
+    private sealed class PriceReader : ReceiveActor
     {
-        public ConfigReader(IActorRef zab, IActorRef observer)
+        public PriceReader(IActorRef zab, IActorRef observer)
         {
-            // In the constructor of a ReceiveActor.
-            zab.Tell(new AddWatch("/config", AddWatchMode.Persistent));
+            zab.Tell(new Follow("/price", Self));
+            Receive<FollowedState>(price => SetPrice(price.Data));   // null while the znode is missing
+            Receive<Status.Failure>(failure => Console.WriteLine($"The price cannot be read: {failure.Cause.Message}"));
 
-            Receive<DoneReply>(_ => zab.Tell(new GetData("/config")));
-            Receive<WatchEvent>(_ => zab.Tell(new GetData("/config")));
-            Receive<WatchEventsMissed>(_ => zab.Tell(new GetData("/config")));
-            Receive<DataReply>(reply => Apply(reply.Data));
-            Receive<Status.Failure>(
-                failure => failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException,
-                failure => zab.Tell(failure.State));
-            Receive<Status.Failure>(failure => Console.WriteLine($"/config cannot be read: {failure.Cause.Message}"));
-
-            void Apply(byte[]? data) => observer.Tell(data);
-        }
-    }
-
-    private sealed class Scheduler : ReceiveActor
-    {
-        public Scheduler(IActorRef zab, IActorRef observer)
-        {
-            zab.Tell(new JoinElection("/leaders/scheduler", Self) { Id = Environment.MachineName });
-
-            Receive<BecomeLeader>(leader => StartScheduling(leader.FencingToken));
-            Receive<LostLeadership>(_ => StopScheduling());
-
-            void StartScheduling(long fencingToken) => observer.Tell(fencingToken);
-            void StopScheduling() => observer.Tell("stopped");
+            void SetPrice(byte[]? data) => observer.Tell(data);
         }
     }
 

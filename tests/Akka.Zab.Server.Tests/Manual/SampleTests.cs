@@ -8,8 +8,8 @@ public class SampleTests
     // PackagesTests runs these programs.
     public static string Lock => MarkdownPage.Read("src/docs/start.md").Programs.First();
     public static string Failover => MarkdownPage.Read("src/docs/start.md").Programs.Skip(1).Single();
-    public static string Messages => MarkdownPage.Read("src/docs/develop/akka-messages.md").Programs.Single();
     public static string Embedding => MarkdownPage.Read("src/docs/develop/embedding.md").Programs.Single();
+    public static string Shop => MarkdownPage.Read("src/docs/develop/akka-uses.md").Programs.Single();
 
     private static readonly string[] _pages =
         ["README.md", "src/PACKAGE.md", "src/docs/start.md", "src/docs/concepts/", "src/docs/develop/"];
@@ -24,7 +24,7 @@ public class SampleTests
     {
         var tested = MarkdownPage.SourceFiles("*.cs").Where(file => IsIn(_projects, file))
             .Select(file => File.ReadAllText(Path.Combine(Repository.Folder, file)))
-            .Concat([Lock, Failover, Messages, Embedding])
+            .Concat([Lock, Failover, Embedding, Shop])
             .Select(WithoutNesting).ToList();
         var samples = MarkdownPage.All.Where(page => IsIn(_pages, page.Name))
             .SelectMany(page => page.Samples, (page, code) => (page.Name, Code: code)).ToList();

@@ -10,9 +10,9 @@ internal static class DotNet
 
     /// <summary>Runs a built program until it prints a line with the text, kills it, and returns the line.</summary>
     /// <exception cref="InvalidOperationException">It exited or fell silent; the message has its output.</exception>
-    public static async Task<string> RunUntilAsync(string assembly, string text)
+    public static async Task<string> RunUntilAsync(string assembly, string text, params string[] arguments)
     {
-        using var process = In(Path.GetDirectoryName(assembly)!, [assembly]).Start();
+        using var process = In(Path.GetDirectoryName(assembly)!, [assembly, .. arguments]).Start();
         var errors = process.StandardError.ReadToEndAsync();
         var output = new List<string>();
         var failure = "exited";

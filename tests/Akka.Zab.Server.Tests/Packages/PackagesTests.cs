@@ -10,7 +10,7 @@ namespace Akka.Zab.Server.Tests.Packages;
 [Trait("Tier", "System")]
 public sealed class PackagesTests : IDisposable
 {
-    private const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
+    internal const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
     internal const string DevSeedNodes = "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053";
     private const string SeedNodesPage = "src/docs/operate/akka-cluster.md";
 
@@ -73,8 +73,8 @@ public sealed class PackagesTests : IDisposable
             "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
         using var locking = new Command(Path.Combine(lockFolder, "trimmed", "lock")).Start();
 
-        var messages = await BuildAsync("messages", WithServers(SampleTests.Messages, ensemble.Hosts));
-        Assert.Matches("/greeting-[0-9]+ says hello", await DotNet.RunUntilAsync(messages, "says hello"));
+        var shop = await BuildAsync("shop", WithServers(SampleTests.Shop, ensemble.Hosts));
+        Assert.Matches("token [0-9]+", await DotNet.RunUntilAsync(shop, "I send the bills", "a"));
         var lead = await BuildAsync("lead", WithServers(SampleTests.Failover, ensemble.Hosts));
         Assert.Matches(
             "Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(lead, "sends bill"));

@@ -13,7 +13,7 @@ internal static class ReadmeProgram
     public static string[] DevOptions() =>
         Assert.Single(Regex.Matches(Paragraph, "`zab dev ([^`]+)`")).Groups[1].Value.Split(' ');
 
-    /// <summary>The singleton follows the price. Its first request times out, as if the servers started late.</summary>
+    /// <summary>The singleton follows the price. It creates the znode when it has seen it missing.</summary>
     public static string For(string seedNodes)
     {
         var akka = typeof(Actor.ActorSystem).Assembly.GetName().Version!.ToString(3);
@@ -48,21 +48,16 @@ internal static class ReadmeProgram
             {
                 public Billing()
                 {
-                    var zab = Context.ActorOf<LateServers>();
+                    var zab = Front;
                     {{samples.Single(code => code.Contains("SetPrice"))}}
                 }
 
-                static void SetPrice(byte[]? data) => Console.WriteLine($"The price is {data![0]}.");
-            }
+                static IActorRef Front => ActorRegistry.For(Context.System).Get<ZabClientActor>();
 
-            class LateServers : UntypedActor
-            {
-                protected override void OnReceive(object request)
+                static void SetPrice(byte[]? data)
                 {
-                    var zab = ActorRegistry.For(Context.System).Get<ZabClientActor>();
-                    zab.Tell(new Create("/price", [7], Acl.Open), ActorRefs.NoSender);
-                    Sender.Tell(new Status.Failure(new OperationTimeoutException(), request));
-                    Become(zab.Forward);
+                    if (data is null) Front.Tell(new Create("/price", [7], Acl.Open), ActorRefs.NoSender);
+                    else Console.WriteLine($"The price is {data[0]}.");
                 }
             }
             """;
