@@ -15,9 +15,10 @@ var seed = int.Parse(args[1], CultureInfo.InvariantCulture);
 var whole = TimeSpan.FromSeconds(int.Parse(args[2], CultureInfo.InvariantCulture));
 var began = Stopwatch.GetTimestamp();
 ServerNetwork.ExitWhenInputEnds();
-if (args[0] == SampleRound.Mode)
+if (args[0] is SampleRound.Mode or FailoverRound.Mode)
 {
-    await SampleRound.RunAsync(seed, whole, args[3]);
+    foreach (var setup in SiteSetup.Rounds(seed, whole, args[3]))
+        await (args[0] == SampleRound.Mode ? SampleRound.RunAsync(setup) : FailoverRound.RunAsync(setup));
     return 0;
 }
 

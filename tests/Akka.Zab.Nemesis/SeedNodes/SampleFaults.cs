@@ -5,8 +5,8 @@ namespace Akka.Zab.Nemesis.SeedNodes;
 /// <param name="Disturbances">The most elections, and restarts of each server; null if a server is faulty.</param>
 internal sealed record Expected(int[] Survivors, int? Disturbances = null);
 
-/// <summary>The faults of a <see cref="SampleSite"/>.</summary>
-internal sealed class SampleFaults(SampleSite site, Random random, TimeSpan stableAfter)
+/// <summary>The faults of an <see cref="ApplicationSite"/>.</summary>
+internal sealed class SampleFaults(ApplicationSite site, Random random, TimeSpan stableAfter)
 {
     /// <summary>A short round has only the first.</summary>
     public Func<Task<Expected>>[] All =>

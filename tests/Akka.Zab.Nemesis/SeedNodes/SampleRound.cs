@@ -15,30 +15,22 @@ internal sealed class SampleRound(SampleSite site)
     private int _price;
     private long _epoch;
 
-    /// <summary>Runs rounds with successive seeds. Without a duration, there is one round with one fault.</summary>
-    public static async Task RunAsync(int seed, TimeSpan duration, string folder)
+    /// <summary>Runs one round. A short one has one fault.</summary>
+    public static async Task RunAsync(SiteSetup setup)
     {
-        var (network, running) = (new ServerNetwork(Enumerable.Range(1, 6)), Stopwatch.StartNew());
-        var isScaled = Environment.GetEnvironmentVariable("NEMESIS_UNSCALED") is null;
-        var stableAfter = isScaled ? NemesisSettings.ShortStableAfter : TimeSpan.FromSeconds(20);
-        do
-        {
-            var (resolver, serverLeads) = (seed % 2 == 0 ? "keep-majority" : "lease-majority", seed % 4 < 2);
-            Console.WriteLine($"seed {seed}: {resolver}, a {(serverLeads ? "server" : "node")} decides");
-            var settings = $"""
-                {(isScaled ? NemesisSettings.ShortCluster : "")}
-                akka.cluster.split-brain-resolver.active-strategy = {resolver}
-                akka.cluster.split-brain-resolver.lease-majority.lease-implementation = akka.zab-lease
-                """;
-            var place = Directory.CreateDirectory(Path.Combine(folder, $"{seed}")).FullName;
-            await using var site = new SampleSite(network, place, settings, serverLeads);
-            var random = new Random(seed++);
-            var faults = new SampleFaults(site, random, stableAfter).All[..(duration > TimeSpan.Zero ? ^0 : 1)];
-            random.Shuffle(faults);
-            await new SampleRound(site).RunAsync(faults);
-            LogFlood.AssertNone(site.ServerLogs);
-        }
-        while (running.Elapsed < duration);
+        var resolver = setup.Seed % 2 == 0 ? "keep-majority" : "lease-majority";
+        Console.WriteLine($"{setup}, with {resolver}");
+        var settings = $"""
+            {SiteSetup.Timers}
+            akka.cluster.split-brain-resolver.active-strategy = {resolver}
+            akka.cluster.split-brain-resolver.lease-majority.lease-implementation = akka.zab-lease
+            """;
+        await using var site = new SampleSite(setup, settings);
+        var random = new Random(setup.Seed);
+        var faults = new SampleFaults(site, random, SiteSetup.StableAfter).All[..(setup.IsShort ? 1 : ^0)];
+        random.Shuffle(faults);
+        await new SampleRound(site).RunAsync(faults);
+        LogFlood.AssertNone(site.ServerLogs);
     }
 
     private async Task RunAsync(Func<Task<Expected>>[] faults)
@@ -86,16 +78,10 @@ internal sealed class SampleRound(SampleSite site)
     private bool IsWhole() => site.Nodes.Select(node => site[node].Output).All(output =>
         NodeOutput.Sees(output, servers: 3, nodes: 3) && output.Contains($"every account was billed {_price} EUR"));
 
-    private async Task UntilAsync(string goal, Func<Task<bool>> isReached)
+    private Task UntilAsync(string goal, Func<Task<bool>> isReached) => site.UntilAsync(goal, _survivors, () =>
     {
-        for (var waiting = Stopwatch.StartNew(); ; await Task.Delay(500))
-        {
-            Assert.False(site.HasRunTwice, "A singleton or an entity has run twice.");
-            foreach (var host in _survivors.Concat(site.Servers))
-                Assert.True(site.IsRunning(host), $"The process on host {host} has ended without a fault of its own.");
-            site.StartIfEnded(site.Nodes);
-            if (await isReached()) return;
-            Assert.True(waiting.Elapsed < Hang.Limit, $"Timed out waiting until {goal}.");
-        }
-    }
+        Assert.False(site.HasRunTwice, "A singleton or an entity has run twice.");
+        site.StartIfEnded([.. site.Nodes.Except(_survivors)]);
+        return isReached();
+    });
 }

@@ -2,29 +2,34 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Akka.Zab.Nemesis;
+namespace Akka.Zab.Testing;
 
-/// <summary>The files that <c>zab init</c> writes for a round.</summary>
-internal sealed class InitSetup
+/// <summary>The files that <c>zab init</c> writes for servers in a <see cref="ServerNetwork"/>.</summary>
+public sealed class InitSetup
 {
     /// <summary>The names of the client certificates.</summary>
     public const string Admin = "admin", App = "app", OtherApp = "other";
 
-    public const int ClientPort = 2281;
+    public const int ClientPort = 2281, AkkaPort = 4051;
 
     private readonly string _folder;
     private readonly Dictionary<string, SslStreamCertificateContext> _clients = [];
     private readonly X509Certificate2 _ca;
 
     /// <summary>Runs <c>zab init</c>, with its output and the backups below the folder.</summary>
-    public InitSetup(string folder, IEnumerable<int> servers, params string[] options)
+    /// <param name="folder">An existing folder.</param>
+    /// <param name="servers">The servers' hosts.</param>
+    /// <param name="options">Further options of the command.</param>
+    /// <param name="zab">The <c>zab.dll</c> to run; <see cref="ZabProcess.Program"/> by default.</param>
+    public InitSetup(string folder, IEnumerable<int> servers, string[]? options = null, string? zab = null)
     {
         (_folder, Backups) = (Path.Combine(folder, "setup"), Path.Combine(folder, "backups"));
         ZabProcess.CommandFor(
         [
             "init", .. servers.Select(id => $"{ServerNetwork.AddressOf(id)}"), "--output", _folder,
-            "--backup-dir", Backups, "--client", App, "--client", OtherApp, .. options,
-        ]).Run();
+            "--backup-dir", Backups, "--client", App, "--client", OtherApp, .. options ?? [],
+        ],
+        zab).Run();
         _ca = X509Certificate2.CreateFromPemFile($"{_folder}/ca/ca.pem", $"{_folder}/ca/ca.key");
         foreach (var name in (string[])[Admin, App, OtherApp])
         {
@@ -53,7 +58,7 @@ internal sealed class InitSetup
         },
     };
 
-    /// <inheritdoc cref="ServerCertificates.Issue"/>
+    /// <summary>Replaces a server's certificate with a valid or an expired one.</summary>
     public void Issue(int server, bool isValid)
     {
         var file = $"{_folder}/server-{server}/server.pem";

@@ -1,0 +1,168 @@
+namespace Akka.Zab.FailoverApp;
+
+/// <summary>A fault of one application node.</summary>
+public enum NodeFault
+{
+    /// <summary><c>SIGKILL</c>.</summary>
+    Kill,
+
+    /// <summary><c>SIGSTOP</c>.</summary>
+    Freeze,
+
+    /// <summary>All packets to and from the node are dropped.</summary>
+    Isolation,
+
+    /// <summary>The node is cut from the other nodes, while all of them reach the servers.</summary>
+    BridgedCut,
+
+    /// <summary><c>SIGTERM</c>.</summary>
+    CleanStop,
+}
+
+/// <summary>Three nodes of this application, with three servers or with Akka.NET alone, and their events.</summary>
+/// <inheritdoc cref="ApplicationSite(ServerNetwork, string, int[], int[], string, string?)" path="/param"/>
+public sealed class FailoverSite(
+    ServerNetwork network, string folder, int[] servers, int[] nodes, string settings, string? zab = null)
+    : ApplicationSite(network, folder, servers, nodes, settings, zab)
+{
+    private readonly List<NodeEvent> _events = [];
+    private readonly Dictionary<int, int> _numbers = [];
+
+    /// <summary>The events so far. <see cref="FailAsync"/> discards the earlier requests and member counts.</summary>
+    public NodeEvent[] Events
+    {
+        get { lock (_events) return [.. _events]; }
+    }
+
+    private string[] Keys =>
+        [.. Servers.Length > 0 ? [ActorKeys.Fenced] : (string[])[], ActorKeys.Singleton, .. ActorKeys.Entities];
+
+    /// <summary>Starts all processes, and waits until the application answers.</summary>
+    public async Task StartAsync()
+    {
+        StartIfEnded(Servers);
+        // One node starts after the other, so that the oldest node is also the first candidate in the election.
+        foreach (var (index, host) in Nodes.Index())
+        {
+            StartIfEnded(host);
+            await UntilAsync($"the node on host {host} has joined", Nodes[..(index + 1)], () => Task.FromResult(
+                MembersSeenBy(host, Events) > index && HasAnswers(host, Keys.Except(ActorKeys.Entities), Events)));
+        }
+        await RecoverAsync(Nodes);
+    }
+
+    /// <summary>Returns the host on which a key has started last.</summary>
+    public int HostOf(string key) =>
+        Started[Instance.AllOf(Events).Where(one => one.Key == key).MaxBy(one => one.Start)!.Node].Host;
+
+    /// <summary>Causes a fault, and waits until the other nodes have taken over that node's actors.</summary>
+    /// <exception cref="InvalidOperationException">Another process has ended.</exception>
+    /// <exception cref="TimeoutException">An actor has not moved.</exception>
+    public async Task<Outage> FailAsync(int host, NodeFault fault)
+    {
+        lock (_events) _events.RemoveAll(one => one.Kind is EventKind.Sent or EventKind.Answered or EventKind.Members);
+        int[] others = [.. Nodes.Except([host])];
+        string[] keys = [.. Keys.Where(key => HostOf(key) == host)];
+        var outage = new Outage(NodeEvent.Now, _numbers[host], [.. others.Select(other => _numbers[other])], keys);
+        switch (fault)
+        {
+            case NodeFault.Kill:
+                await KillAsync(host);
+                break;
+            case NodeFault.Freeze:
+                Pause(host);
+                break;
+            case NodeFault.Isolation:
+                await IsolateAsync(host);
+                break;
+            case NodeFault.BridgedCut:
+                Cut([host], others);
+                Cut(others, [host]);
+                break;
+            case NodeFault.CleanStop:
+                this[host].Terminate();
+                break;
+        }
+        await UntilAsync(
+            $"{string.Join(", ", keys)} have left host {host}", others,
+            () => Task.FromResult(outage.DurationOf(keys, Events) is not null));
+        return outage;
+    }
+
+    /// <summary>
+    /// Ends all faults, restarts each node that ends, and waits until there is one cluster in which each actor runs
+    /// once and answers every node.
+    /// </summary>
+    /// <param name="survivors">The hosts whose nodes must keep running.</param>
+    /// <returns>The events up to that state.</returns>
+    public async Task<NodeEvent[]> RecoverAsync(int[] survivors)
+    {
+        await HealAsync();
+        // A node's view can be stale for a moment, so the application must stay whole for several checks.
+        var (whole, events) = (0, Events);
+        await UntilAsync("one application answers", survivors, () =>
+        {
+            StartIfEnded([.. Nodes.Except(survivors)]);
+            return Task.FromResult((whole = IsWhole(events = Events) ? whole + 1 : 0) >= 4);
+        });
+        return events;
+    }
+
+    public override void Pause(int host)
+    {
+        Record(host, EventKind.Frozen);
+        base.Pause(host);
+    }
+
+    protected override async Task ResumeAsync()
+    {
+        await base.ResumeAsync();
+        foreach (var host in Paused) Record(host, EventKind.Resumed);
+    }
+
+    protected override ZabProcess StartNode(int host, int number)
+    {
+        var (seeds, certificates) = Setup is null
+            ? (AddressesOf(Nodes, FailoverNode.Port), "")
+            : (AddressesOf(Servers, InitSetup.AkkaPort), $"{Setup.Folder}/clients");
+        string[] arguments = [$"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, Settings];
+        var process = StartOn(host, Command.For(typeof(FailoverSite).Assembly, arguments));
+        _numbers[host] = number;
+        _ = ReadAsync(process, number);
+        return process;
+    }
+
+    private async Task ReadAsync(ZabProcess process, int number)
+    {
+        await foreach (var line in process.LinesAsync())
+            if (NodeEvent.Parse(line) is { } printed) Record(printed);
+        Record(new NodeEvent(NodeEvent.Now, number, EventKind.Exited));
+    }
+
+    private void Record(int host, EventKind kind)
+    {
+        if (_numbers.TryGetValue(host, out var node)) Record(new NodeEvent(NodeEvent.Now, node, kind));
+    }
+
+    private void Record(NodeEvent happened)
+    {
+        lock (_events) _events.Add(happened);
+    }
+
+    private bool IsWhole(NodeEvent[] events) =>
+        Nodes.All(host => MembersSeenBy(host, events) == Servers.Length + Nodes.Length)
+        && Nodes.All(host => HasAnswers(host, Keys, events))
+        && Instance.AllOf(events).Count(instance => instance.IsRunning) == Keys.Length;
+
+    private long MembersSeenBy(int host, NodeEvent[] events) =>
+        Recent(host, EventKind.Members, events).LastOrDefault()?.Value ?? 0;
+
+    private bool HasAnswers(int host, IEnumerable<string> keys, NodeEvent[] events) =>
+        !keys.Except(Recent(host, EventKind.Answered, events).Select(answer => answer.Key)).Any();
+
+    private IEnumerable<NodeEvent> Recent(int host, EventKind kind, NodeEvent[] events)
+    {
+        var (node, since) = (_numbers[host], NodeEvent.Now - TimeSpan.FromSeconds(2));
+        return events.Where(one => one.Kind == kind && one.Node == node && one.At > since);
+    }
+}

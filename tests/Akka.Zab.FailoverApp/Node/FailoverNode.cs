@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Akka.Zab.Client.Coordination;
+using Akka.Zab.Hosting;
+using Akka.Zab.Sample.Demo;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.FailoverApp;
+
+/// <summary>One process of the application: singletons, shards, and a steady stream of requests to them.</summary>
+/// <param name="number">The number of this process.</param>
+/// <param name="host">Its address.</param>
+/// <param name="seeds">The servers as <c>HOST:PORT</c>, separated by commas; or the nodes, without servers.</param>
+/// <param name="certificates">The folder of <c>zab init</c>'s client certificates; empty for Akka.NET alone.</param>
+internal sealed class FailoverNode(int number, string host, string seeds, string certificates)
+{
+    public const int Port = 4100;
+
+    private bool HasServers => certificates.Length > 0;
+
+    /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
+    /// <param name="settings">HOCON that overrides the defaults.</param>
+    public async Task RunAsync(string settings)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddAkka(ApplicationSite.SystemName, akka =>
+        {
+            akka.AddHocon($"{DemoSettings.FewerThreads}\n{settings}", HoconAddMode.Prepend).WithRemoting(host, Port);
+            if (HasServers) UseServers(akka);
+            else akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds.Split(',').Select(AddressOf)] });
+            AddActors(akka, number, isLeased: HasServers);
+        });
+        await builder.Build().RunAsync();
+    }
+
+    private static string AddressOf(string node) => $"akka.tcp://{ApplicationSite.SystemName}@{node}";
+
+    private static void AddActors(AkkaConfigurationBuilder akka, int node, bool isLeased)
+    {
+        Func<IActorContext, long> token = isLeased ? ZabLease.FencingTokenOf : static _ => 0;
+        akka.WithSingleton<Requester.Singleton>(ActorKeys.Singleton, Worker.PropsOf(node, ActorKeys.Singleton, token));
+        // Sharding's default store needs a shared database, so the application uses distributed data.
+        akka.WithShardRegion<Requester.Region>(
+            "entities",
+            key => Worker.PropsOf(node, key, token),
+            HashCodeMessageExtractor.Create(maxNumberOfShards: 100, request => (request as string)?.Split(' ')[0]),
+            new ShardOptions { StateStoreMode = StateStoreMode.DData });
+        akka.WithActors((system, actors) => system.ActorOf(Props.Create(() => new Requester(node, actors))));
+    }
+
+    private void UseServers(AkkaConfigurationBuilder akka) => akka
+        .AddHocon(
+            $$"""
+            akka.remote.dot-netty.tcp {
+              transport-class = "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"
+              enable-ssl = true
+              ssl.certificate.path = "{{certificates}}/{{ApplicationSite.SystemName}}.pem"
+              ssl.authorities = "{{certificates}}/ca.pem"
+            }
+            """,
+            HoconAddMode.Prepend)
+        .WithZabSeedNodes(seeds)
+        .WithZabDowning()
+        .WithZabSingleton<Requester.Fenced>(
+            ActorKeys.Fenced, term => Worker.PropsOf(number, ActorKeys.Fenced, _ => term.FencingToken));
+}
