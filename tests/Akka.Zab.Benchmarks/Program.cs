@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Akka.Zab.Benchmarks;
+using Akka.Zab.Benchmarks.Applications;
 using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Failures;
@@ -16,6 +17,8 @@ const string usage = """
       chart FILE...                              print the headline rows of those samples as an SVG chart
       silent-leader [SYSTEM[=FAULTS]...]         the time without writes after the leader freezes or is cut off:
                                                  zab=20, etcd=20, zookeeper=4; needs root
+      app-failover [ROUNDS=3] [SITES=3]          the time until an application's singletons and shards answer again,
+                                                 beside Akka.NET alone; SITES applications run at once; needs root
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
                                                  pause-one, flapping, distant, load; needs root
       soak [MINUTES=60]                          heap, threads and descriptors under churn; fails unless they level off
@@ -89,11 +92,17 @@ static async Task<int> RunAsync(string[] args)
             await InFolderAsync(work => StoresRun.RunAsync(Number(rest, 0, 5), work));
             return 0;
         case ["silent-leader" or "stability", ..]:
+        case ["app-failover", ..] when args.Length <= 3:
             var exitCode = 0;
             await InFolderAsync(async work => exitCode = await Namespaces.RunAsync(work, args));
             return exitCode;
         case [Namespaces.Mode, var work, "silent-leader", .. var rest]:
             await SilentLeaderRun.RunAsync(rest, Namespaces.CreateNetwork(), work);
+            return 0;
+        case [Namespaces.Mode, var work, "app-failover", .. var rest]:
+            Namespaces.Enter();
+            using (var run = new AppFailoverRun(work))
+                await run.RunAsync(Number(rest, 0, 3), Number(rest, 1, 3));
             return 0;
         case [Namespaces.Mode, var work, "stability", .. var rest]:
             var hasMinutes = rest is [[>= '0' and <= '9', ..], ..];

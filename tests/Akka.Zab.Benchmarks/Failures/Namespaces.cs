@@ -18,13 +18,19 @@ internal static class Namespaces
         return process.ExitCode;
     }
 
-    /// <summary>Creates the network of three servers, and ties this process to the one that started it.</summary>
+    /// <summary>Ties this process to the one that started it. Call this before you create a network.</summary>
     /// <exception cref="InvalidOperationException"><see cref="RunAsync"/> did not start this process.</exception>
-    public static ServerNetwork CreateNetwork()
+    public static void Enter()
     {
         if (Environment.ProcessId != 1)
             throw new InvalidOperationException($"The mode {Mode} is internal. Omit it and the folder.");
         ServerNetwork.ExitWhenInputEnds();
+    }
+
+    /// <summary>Calls <see cref="Enter"/>, and creates the network of three servers.</summary>
+    public static ServerNetwork CreateNetwork()
+    {
+        Enter();
         return new ServerNetwork([1, 2, 3]);
     }
 }
