@@ -5,6 +5,7 @@ using Akka.Zab.Benchmarks.Applications;
 using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Failures;
+using Akka.Zab.Benchmarks.Following;
 using Akka.Zab.Benchmarks.RuntimeParts;
 using Akka.Zab.Benchmarks.SideBySide;
 using Akka.Zab.Benchmarks.Soak;
@@ -30,6 +31,7 @@ const string usage = """
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
+      follow [SECS=2]                            the delay and cost of one update for Follow, beside Curator's cache
       leases [COUNT=1000]                        the time for that many leases to change their owner
       lock-names [PER-SECOND=2000] [MINUTES=2]   the tree's size and a bystander's writes, with a lock for each order
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
@@ -68,6 +70,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["history-cost", .. var rest] when rest.Length <= 2:
             await InFolderAsync(work => HistoryCostRun.RunAsync(Number(rest, 0, 10), Number(rest, 1, 3), work));
+            return 0;
+        case ["follow", .. var rest] when rest.Length <= 1:
+            await InFolderAsync(work => FollowRun.RunAsync(Number(rest, 0, 2), work));
             return 0;
         case ["leases", .. var rest] when rest.Length <= 1:
             await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));

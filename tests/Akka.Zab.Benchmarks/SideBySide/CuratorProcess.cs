@@ -4,8 +4,9 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Runs <c>CuratorLoad.java</c>. One process serves all turns, so that its compiled code is kept.</summary>
-internal sealed class CuratorProcess : IDisposable
+/// <summary>Runs a Java program. One process serves all turns, so that its compiled code is kept.</summary>
+/// <param name="program">A source file in the folder <c>Load</c>.</param>
+internal sealed class CuratorProcess(string program = "CuratorLoad.java") : IDisposable
 {
     // These follow ZK_CLASSPATH, so a Curator there takes precedence.
     private static readonly string[] DebianJars = ["curator-client", "curator-framework", "curator-recipes", "guava"];
@@ -18,11 +19,17 @@ internal sealed class CuratorProcess : IDisposable
     /// <summary>Returns the operations per second and their mean time, with one client for each host.</summary>
     public async Task<(double PerSecond, double Ms)> MeasureAsync(string load, string[] hosts, double seconds)
     {
+        var answer = await RunAsync(FormattableString.Invariant($"{load} {seconds} {string.Join(' ', hosts)}"));
+        return (answer[0], answer[1]);
+    }
+
+    /// <summary>Sends the program a line, and returns the numbers of its answer.</summary>
+    public async Task<double[]> RunAsync(string request)
+    {
         _java ??= Start();
-        var request = FormattableString.Invariant($"{load} {seconds} {string.Join(' ', hosts)}");
         await _java.StandardInput.WriteLineAsync(request);
-        return (await _java.StandardOutput.ReadLineAsync())?.Split(' ') is [var perSecond, var ms]
-            ? (double.Parse(perSecond, CultureInfo.InvariantCulture), double.Parse(ms, CultureInfo.InvariantCulture))
+        return await _java.StandardOutput.ReadLineAsync() is { } answer
+            ? [.. answer.Split(' ').Select(static number => double.Parse(number, CultureInfo.InvariantCulture))]
             : throw new InvalidOperationException(
                 "Curator has exited. It needs a JDK, and its jars in ZK_CLASSPATH or from libcurator-recipes-java.");
     }
@@ -33,10 +40,10 @@ internal sealed class CuratorProcess : IDisposable
         _java?.Dispose();
     }
 
-    private static Process Start()
+    private Process Start()
     {
         var jars = DebianJars.Select(jar => $"/usr/share/java/{jar}.jar").Prepend(ZooKeeperEnsemble.ClassPath);
-        var source = Path.Combine(LoadTools.Sources, "CuratorLoad.java");
+        var source = Path.Combine(LoadTools.Sources, program);
         var java = new Command(ZooKeeperProcess.Java, "-cp", string.Join(':', jars), source) { InheritsErrors = true };
         return java.Start();
     }
