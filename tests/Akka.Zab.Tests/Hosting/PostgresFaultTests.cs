@@ -149,6 +149,18 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         Assert.False(held.IsCertain);
     }
 
+    [PostgresFact]
+    public async Task Commits_reuse_their_prepared_statements_without_a_reset() =>
+        Assert.Equal(["2 prepared, seqscan off"], await DescribeCommitsAsync(""));
+
+    [PgBouncerFact]
+    public async Task Commits_leave_no_state_on_the_connections_of_a_pooler()
+    {
+        using var pooler = new PgBouncer(postgres.Server);
+
+        Assert.Equal(["0 prepared, seqscan on"], await DescribeCommitsAsync(Behind(pooler)));
+    }
+
     [PgBouncerFact]
     public async Task A_pooler_can_pause_and_the_journal_keeps_its_writer()
     {
@@ -249,6 +261,24 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         await using var client = await ZabClient.ConnectAsync(system, []);
         Assert.NotNull(await client.ExistsAsync("/kept"));
         Assert.Null(await client.ExistsAsync("/later"));
+    }
+
+    /// <summary>Returns the distinct states of the database sessions in which ten writes were committed.</summary>
+    private async Task<IReadOnlyList<string>> DescribeCommitsAsync(string settings)
+    {
+        await RestartAsync(settings);
+        await using var client = await ZabClient.ConnectAsync(system!, []);
+        Sql("""
+            CREATE TABLE seen (state text);
+            CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+              INSERT INTO seen SELECT count(*) || ' prepared, seqscan ' || current_setting('enable_seqscan')
+                FROM pg_prepared_statements;
+              RETURN NULL;
+            END $$;
+            CREATE TRIGGER note AFTER INSERT ON journal EXECUTE FUNCTION note();
+            """);
+        for (var i = 0; i < 10; i++) await client.CreateAsync($"/{i}", []);
+        return SharedPostgres.Rows(database, "SELECT DISTINCT state FROM seen");
     }
 
     private async Task<Zab> RestartAsync(string more = "")
