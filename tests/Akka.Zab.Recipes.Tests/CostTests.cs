@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Recipes.Tests;
 
@@ -35,6 +36,40 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
             Assert.InRange(requests, 1, Steps * 20);
             Assert.InRange(bytes, 1, Steps * (2000 + (300 * size)));
         }
+    }
+
+    [Fact]
+    public async Task An_owned_znode_is_changed_and_deleted_without_a_sync_or_read()
+    {
+        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
+        var root = await RootAsync(Via.Wire);
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}", DenyOpenServer.Options);
+        var created = await zab.CreateAsync("/member", [], CreateMode.Ephemeral);
+        var (own, requests) = (new OwnedZnode(zab, created.Path, created.Stat.CreatedZxid), 0);
+        // This only counts: the predicate never matches.
+        _ = proxy.StallAt(frames => frames.AsSpan().IndexOf("/member"u8) >= 0 && ++requests < 0);
+
+        await own.SetDataAsync([1], Patient);
+        await own.DeleteAsync();
+
+        Assert.Equal(2, requests);
+        Assert.Null(await zab.ExistsAsync("/member"));
+    }
+
+    [Fact]
+    public async Task An_import_to_a_missing_path_reads_none_of_its_znodes()
+    {
+        var other = await Client(Via.Wire);
+        await other.CreatePathAsync("/source");
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(i => other.CreateAsync($"/source/{i}", [])));
+        using var export = await SubtreeExport.ReadAsync(other, "/source");
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options);
+
+        await (await SubtreeImport.PlanAsync(zab, export, "/copy")).ApplyAsync();
+
+        Assert.InRange(relay.Requests, 1, 20);
+        Assert.Equal(200, (await zab.GetChildrenAsync("/copy")).Names.Count);
     }
 
     private async Task<(long Requests, long Bytes)> MeasureAsync(string recipe, string path, int size)
