@@ -41,6 +41,47 @@ public class QueueClaimTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         }
     }
 
+    [Theory, MemberData(nameof(All))]
+    public async Task Ready_items_are_taken_without_the_mutex(Via via)
+    {
+        var zab = await Client(via);
+        var queue = new ZabQueue(zab, "/q");
+        for (byte i = 0; i < 3; i++) await queue.EnqueueAsync([i]);
+        await zab.CreateAsync("/q/claims", []);
+
+        for (byte i = 0; i < 3; i++)
+        {
+            await using var item = await queue.TakeAsync(Patient);
+            Assert.Equal([i], item.Data);
+            Assert.Null(await zab.ExistsAsync("/q/takers"));
+            await item.AcknowledgeAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_returning_consumer_does_not_overtake_a_slow_one_that_waits()
+    {
+        var zab = await Client(Via.Wire);
+        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
+        await using var slow = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
+        var queue = new ZabQueue(zab, "/q");
+        await queue.EnqueueAsync([0]);
+        await using var first = await queue.TakeAsync(Patient);
+        await Children(zab, "/q/takers", 0);
+        var waiting = new ZabQueue(slow, "/q").TakeAsync(Patient);
+        await Children(zab, "/q/takers", 1);
+        proxy.Become(Fault.Stall);
+        await queue.EnqueueAsync([1]);
+
+        var returning = queue.TakeAsync(Patient);
+        await Task.WhenAny(returning, Children(zab, "/q/takers", 2));
+        proxy.Become(Fault.None);
+        await queue.EnqueueAsync([2]);
+
+        Assert.Equal([1], (await waiting).Data);
+        Assert.Equal([2], (await returning).Data);
+    }
+
     [Fact]
     public async Task A_consumer_that_stops_taking_from_a_long_queue_stops_watching_it()
     {

@@ -47,8 +47,9 @@ public class QueueCleanupTests(Ensembles ensembles) : TestsOfEnsembles(ensembles
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
         await using var taker = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
         var name = Encoding.UTF8.GetBytes(item);
-        var reading = proxy.StallAt(
-            frames => frames.AsSpan().IndexOf(name) >= 0 && frames.AsSpan().IndexOf("/claims/"u8) < 0);
+        // The first request that names the item claims it, and the second reads it.
+        var requests = 0;
+        var reading = proxy.StallAt(frames => frames.AsSpan().IndexOf(name) >= 0 && ++requests == 2);
         var taking = new ZabQueue(taker, "/q").TakeAsync(Patient);
         await reading.WaitAsync(Patient);
 

@@ -54,46 +54,49 @@ internal static class Work
             while (sending > 0 || await IsLeftAsync(place))
             {
                 var process = await place.ProcessAsync();
-                await KeepOnAsync(process, stage, async () =>
-                {
-                    using var impatience = new CancellationTokenSource(TimeSpan.FromMicroseconds(
-                        stage.World.Spread(1_000, 6_000_000)), process);
-                    var item = await new ZabQueue(process.Zab, "/q", process).TakeAsync(impatience.Token);
-                    var name = Encoding.UTF8.GetString(item.Data);
-                    stage.Took(process, item, $"item {name}");
-                    if (item.IsHeld && done.Contains(name))
-                        throw new InvalidOperationException($"Item {name} comes again after it was acknowledged.");
-                    await stage.Pass(process, 1, 300_000);
-                    stage.Leaves(item);
-                    if (stage.Chance.Next(30) == 0)
-                    {
-                        process.Die();
-                        return;
-                    }
-                    try
-                    {
-                        if (stage.Chance.Next(10) > 0)
-                        {
-                            await item.AcknowledgeAsync();
-                            if (!done.Add(name))
-                                throw new InvalidOperationException($"Item {name} was acknowledged twice.");
-                        }
-                    }
-                    catch (ZabException e) when (e.Error is ZabError.SessionExpired or ZabError.ConnectionLoss)
-                    {
-                        maybeDone.Add(name);
-                        // The session may be kept through the outage that has ended the call.
-                        await item.DisposeAsync();
-                        throw;
-                    }
-                    catch (ZabException e) when (e.Error == ZabError.NoNode && stage.HasExpired(process))
-                    {
-                        // Too late: it is another's.
-                    }
-                    await item.DisposeAsync();
-                });
+                // Two consumers of one session race for the same item.
+                await Task.WhenAll(Enumerable.Range(0, 1 + stage.Chance.Next(2)).Select(_ => TakeOneAsync(process)));
             }
         }
+
+        Task TakeOneAsync(Process process) => KeepOnAsync(process, stage, async () =>
+        {
+            using var impatience = new CancellationTokenSource(TimeSpan.FromMicroseconds(
+                stage.World.Spread(1_000, 6_000_000)), process);
+            var item = await new ZabQueue(process.Zab, "/q", process).TakeAsync(impatience.Token);
+            var name = Encoding.UTF8.GetString(item.Data);
+            stage.Took(process, item, $"item {name}");
+            if (item.IsHeld && done.Contains(name))
+                throw new InvalidOperationException($"Item {name} comes again after it was acknowledged.");
+            await stage.Pass(process, 1, 300_000);
+            stage.Leaves(item);
+            if (stage.Chance.Next(30) == 0)
+            {
+                process.Die();
+                return;
+            }
+            try
+            {
+                if (stage.Chance.Next(10) > 0)
+                {
+                    await item.AcknowledgeAsync();
+                    if (!done.Add(name))
+                        throw new InvalidOperationException($"Item {name} was acknowledged twice.");
+                }
+            }
+            catch (ZabException e) when (e.Error is ZabError.SessionExpired or ZabError.ConnectionLoss)
+            {
+                maybeDone.Add(name);
+                // The session may be kept through the outage that has ended the call.
+                await item.DisposeAsync();
+                throw;
+            }
+            catch (ZabException e) when (e.Error == ZabError.NoNode && stage.HasExpired(process))
+            {
+                // Too late: it is another's.
+            }
+            await item.DisposeAsync();
+        });
 
         async Task<bool> IsLeftAsync(Place place)
         {
