@@ -9,7 +9,7 @@ using Akka.Zab.Client.Leadership;
 
 namespace Akka.Zab.Examples;
 
-/// <summary>A leader that stores its events with Akka.Persistence.Sql.</summary>
+/// <summary>A leader or singleton that stores its events with Akka.Persistence.Sql.</summary>
 [Trait("Tier", "System")]
 public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), IDisposable
 {
@@ -142,6 +142,64 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
+    [Fact]
+    public async Task A_singleton_stores_every_command_through_a_clean_stop()
+    {
+        using ActorSystem first = await SingletonNodeAsync(), second = await SingletonNodeAsync();
+        ZabSingleton.Start(first, "ledger", _ => LedgerProps());
+        await _recovered.Reader.ReadAsync(ct);
+        var proxy = ZabSingleton.Start(second, "ledger", _ => LedgerProps());
+        await proxy.Ask<string>("a", ct);
+
+        // The commands wait in the stash, which a PoisonPill would overtake.
+        var answers = Enumerable.Range(0, 10).Select(digit => proxy.Ask<string>($"{digit}", ct)).ToList();
+        await first.Terminate();
+
+        await Task.WhenAll(answers);
+        Assert.Equal("a0123456789z", await proxy.Ask<string>("z", ct));
+        await second.Terminate();
+    }
+
+    [Fact]
+    public async Task A_singleton_keeps_its_events_when_it_returns_to_a_process()
+    {
+        await using var zab = await ConnectAsync(Via.Wire);
+        using ActorSystem first = await SingletonNodeAsync(), second = await SingletonNodeAsync();
+        foreach (var node in new[] { first, second })
+        {
+            ZabSingleton.Start(node, "ledger", _ => LedgerProps());
+            Persistence.Persistence.Instance.Apply(node).JournalFor(Standard);
+        }
+        var (entries, systems) = ("", new List<ActorSystem>());
+
+        foreach (var entry in "abcd")
+        {
+            var instance = await _recovered.Reader.ReadAsync(ct);
+            entries = await instance.Ask<string>($"{entry}", ct);
+            systems.Add(((ActorRefWithCell)instance).Underlying.System);
+            await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/singletons/app/ledger"))?.ChildCount == 2);
+            instance.Tell(PoisonPill.Instance);
+        }
+
+        Assert.Equal("abcd", entries);
+        Assert.Equal([systems[0], systems[1]], systems[2..]);
+        await Task.WhenAll(first.Terminate(), second.Terminate());
+    }
+
+    [Fact]
+    public async Task A_persistent_singleton_is_refused_if_its_journal_already_has_the_filter()
+    {
+        using var node = await SingletonNodeAsync();
+        await RecoverAsync(node);
+        var errors = Subscribe<Error>(node);
+
+        ZabSingleton.Start(node, "ledger", _ => LedgerProps());
+
+        Assert.Contains($"{Standard}.replay-filter.mode = off", (await errors.ReadAsync(ct)).Cause.Message);
+        Assert.False(_recovered.Reader.TryRead(out _));
+        await node.Terminate();
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     private static ChannelReader<T> Subscribe<T>(ActorSystem node)
@@ -157,6 +215,15 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
     {
         node.ActorOf(LedgerProps());
         return _recovered.Reader.ReadAsync(ct);
+    }
+
+    private async Task<ActorSystem> SingletonNodeAsync()
+    {
+        var parts = (await ConnectStringAsync(Via.Wire)).Split('/');
+        return Node(more: $$"""
+            {{OneServer.Remoting}}
+            akka.zab.client { transport = wire, servers = ["{{parts[0]}}"], chroot = "/{{parts[1]}}" }
+            """);
     }
 
     private ActorSystem Node(string journal = Standard, string more = "") => ActorSystem.Create(

@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
 using Akka.Zab.Hosting;
+using Akka.Zab.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -28,11 +30,28 @@ public sealed class SingletonHostingTests(OneServer server) : IClassFixture<OneS
     }
 
     [Fact]
+    public async Task The_manuals_sample_answers_with_its_fencing_token()
+    {
+        var servers = await server.RootAsync();
+        await using var zab = await ZabClient.ConnectAsync(servers);
+        var host = await StartAsync(akka =>
+        {
+            akka.WithZabClient(servers);
+            akka.WithZabSingleton<Billing>("billing", term => Props.Create(() => new Billing(term.FencingToken)));
+        });
+
+        var token = await Counter.TokenAsync(host.Services.GetRequiredService<IRequiredActor<Billing>>().ActorRef);
+
+        var leader = await new ZabElection(zab, "/singletons/orders/billing", "").GetLeaderAsync();
+        Assert.Equal(leader?.FencingToken, token);
+    }
+
+    [Fact]
     public async Task The_container_creates_it_and_a_test_ensemble_replaces_the_seed_nodes()
     {
-        var first = await StartAsync(Configure, usesTestEnsemble: true);
+        var first = await StartAsync(Configure, server.Ensemble);
         var token = await TokenAsync(first);
-        var second = await StartAsync(Configure, usesTestEnsemble: true);
+        var second = await StartAsync(Configure, server.Ensemble);
         Assert.Equal(token, await TokenAsync(second));
         Assert.Equal(HealthStatus.Healthy, (await HealthAsync(second)).Status);
 
@@ -46,6 +65,29 @@ public sealed class SingletonHostingTests(OneServer server) : IClassFixture<OneS
             .WithRemoting("127.0.0.1", 0)
             .WithZabSeedNodes("127.0.0.1:1")
             .WithZabSingleton<Counter>("billing", (term, resolver) => resolver.Props<Counter>(term));
+    }
+
+    [Fact]
+    public async Task A_node_that_is_cut_off_stops_its_instance_before_the_successor_starts()
+    {
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3);
+        var first = await StartAsync(Configure, ensemble);
+        var token = await TokenAsync(first);
+        var second = await StartAsync(Configure, ensemble);
+        await TokenAsync(second);
+
+        ensemble.Partition(first.Services);
+
+        await OneServer.UntilAsync(() => _journal.Lifecycle.Count >= 3);
+        Assert.True(await TokenAsync(second) > token);
+        Assert.Equal(["start", "stop", "start"], _journal.Lifecycle.Take(3));
+        ensemble.Heal();
+        Assert.True(await TokenAsync(first) > token);
+        await Task.WhenAll(first.StopAsync(), second.StopAsync());
+
+        void Configure(AkkaConfigurationBuilder akka) => akka
+            .WithRemoting("127.0.0.1", 0).WithZabClient("127.0.0.1:1")
+            .WithZabSingleton<Counter>("billing", _journal.PropsOf);
     }
 
     [Fact]
@@ -151,17 +193,22 @@ public sealed class SingletonHostingTests(OneServer server) : IClassFixture<OneS
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync())
         .Entries["zab-singleton-billing"];
 
-    private async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder> configure, bool usesTestEnsemble = false)
+    private async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder> configure, TestEnsemble? ensemble = null)
     {
         var builder = OneServer.Builder();
         builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(_journal).AddHealthChecks();
         builder.Services.AddAkka(
             "orders", akka => configure(akka.ConfigureLoggers(static log => log.ClearLoggers().AddLoggerFactory())));
-        if (usesTestEnsemble) builder.Services.UseTestEnsemble(server.Ensemble);
+        if (ensemble is not null) builder.Services.UseTestEnsemble(ensemble);
         var host = builder.Build();
         await host.StartAsync();
         _hosts.Add(host);
         return host;
+    }
+
+    private sealed class Billing(long fencingToken) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(fencingToken);
     }
 }
