@@ -73,6 +73,20 @@
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Client.Leadership.Resign</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Akka.Zab.Client.Leadership.StandAgain</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.NumberedRequest</Target>
     <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
     <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
@@ -109,6 +123,20 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.SetWatches</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Client.Leadership.ZabLeadership.Start(Akka.Actor.IActorRefFactory,Akka.Zab.Client.ZabClient,System.String,Akka.Actor.IActorRef,System.String)</Target>
+    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Akka.Zab.Client.Leadership.ZabLeadership.Start(Akka.Actor.IActorRefFactory,System.Func{System.Threading.CancellationToken,System.Threading.Tasks.ValueTask{Akka.Zab.Client.ZabClient}},System.String,Akka.Actor.IActorRef,System.String)</Target>
     <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
     <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Leadership;
 
 namespace Akka.Zab.Examples;
 
-/// <summary>Leader election for actors: a new actor for each term, or one that is told of its terms.</summary>
+/// <summary>Leader election for actors: a new actor for each term.</summary>
 public class ActorElection(Ensembles ensembles) : Example(ensembles)
 {
     private sealed class Scheduler(ChannelWriter<long> store, long fencingToken) : UntypedActor
@@ -12,27 +12,6 @@ public class ActorElection(Ensembles ensembles) : Example(ensembles)
         protected override void PreStart() => store.TryWrite(fencingToken);
 
         protected override void OnReceive(object message) => Context.Stop(Self);
-    }
-
-    private sealed class Announced : ReceiveActor
-    {
-        private readonly TaskCompletionSource<long> _started, _stopped;
-
-        public Announced(ZabClient zab, TaskCompletionSource<long> started, TaskCompletionSource<long> stopped)
-        {
-            (_started, _stopped) = (started, stopped);
-
-            // In the constructor of a ReceiveActor. Leadership is released when this actor stops.
-            var leadership = ZabLeadership.Start(Context, zab, "/leaders/scheduler", Self, id: Environment.MachineName);
-
-            Receive<BecomeLeader>(message => StartScheduling(message.FencingToken));
-            Receive<LostLeadership>(message => StopScheduling(message.FencingToken));
-            Receive<Resign>(resign => leadership.Tell(resign));
-        }
-
-        private void StartScheduling(long fencingToken) => _started.TrySetResult(fencingToken);
-
-        private void StopScheduling(long fencingToken) => _stopped.TrySetResult(fencingToken);
     }
 
     private sealed class Exporter : ReceiveActor
@@ -75,19 +54,5 @@ public class ActorElection(Ensembles ensembles) : Example(ensembles)
         Assert.True(await tokens.Reader.ReadAsync(ct) > first);
         await system.Terminate();
         await using var successor = await rival.LeadAsync(ct);
-    }
-
-    [Theory, MemberData(nameof(Everywhere))]
-    public async Task Lead_as_an_actor(Via via)
-    {
-        await using var zab = await ConnectAsync(via);
-        var system = ActorSystem.Create("app");
-        var (started, stopped) = (new TaskCompletionSource<long>(), new TaskCompletionSource<long>());
-        var actor = system.ActorOf(Props.Create(() => new Announced(zab, started, stopped)));
-
-        var token = await started.Task.WaitAsync(ct);
-        actor.Tell(Resign.Instance);
-        Assert.Equal(token, await stopped.Task.WaitAsync(ct));
-        await system.Terminate();
     }
 }

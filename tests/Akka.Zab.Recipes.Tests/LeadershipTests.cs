@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 
@@ -21,17 +22,17 @@ public class LeadershipTests(Ensembles ensembles) : ActorTest("akka.loglevel = E
         await using var b = await ensembles.ConnectAsync(via, root);
         await using var c = await ensembles.ConnectAsync(via, root);
         var (first, second, third) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
-        var leadership = ZabLeadership.Start(Sys, a, "/lead", first.Ref, "first");
+        var front = Join(a, first.Ref, "first");
         var token1 = first.ExpectMsg<BecomeLeader>(Patience).FencingToken;
-        ZabLeadership.Start(Sys, b, "/lead", second.Ref, "second");
+        Join(b, second.Ref, "second");
         await Candidates(c, 2);
-        ZabLeadership.Start(Sys, c, "/lead", third.Ref, "third");
+        Join(c, third.Ref, "third");
         await Candidates(c, 3);
 
-        leadership.Tell(Resign.Instance);
+        front.Tell(new LeaveElection("/lead", first.Ref), ActorRefs.NoSender);
         Assert.Equal(token1, first.ExpectMsg<LostLeadership>(Patience).FencingToken);
         var token2 = second.ExpectMsg<BecomeLeader>(Patience).FencingToken;
-        leadership.Tell(StandAgain.Instance);
+        front.Tell(new JoinElection("/lead", first.Ref), ActorRefs.NoSender);
         await Candidates(c, 3);
 
         // As if its process had died, for the servers; it knows at once.
@@ -53,12 +54,20 @@ public class LeadershipTests(Ensembles ensembles) : ActorTest("akka.loglevel = E
         var root = await ensembles.RootAsync(via);
         await using var zab = await ensembles.ConnectAsync(via, root);
         var candidate = CreateTestProbe();
-        ZabLeadership.Start(Sys, zab, "/lead", candidate.Ref);
+        Join(zab, candidate.Ref);
         var before = candidate.ExpectMsg<BecomeLeader>(Patience);
         var ticket = Assert.Single((await zab.GetChildrenAsync("/lead")).Names);
         await zab.DeleteAsync($"/lead/{ticket}");
         Assert.Equal(before.FencingToken, candidate.ExpectMsg<LostLeadership>(Patience).FencingToken);
         Assert.True(candidate.ExpectMsg<BecomeLeader>(Patience).FencingToken > before.FencingToken);
+    }
+
+    /// <summary>Enters a candidate through a client actor that has only this session.</summary>
+    private IActorRef Join(ZabClient zab, IActorRef candidate, string? id = null)
+    {
+        var front = ZabClientActor.Start(Sys, new ZabSessions(_ => Task.FromResult(zab)));
+        front.Tell(new JoinElection("/lead", candidate) { Id = id }, ActorRefs.NoSender);
+        return front;
     }
 
     private static async Task Candidates(ZabClient zab, int count)

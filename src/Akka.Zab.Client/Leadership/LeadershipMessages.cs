@@ -2,7 +2,7 @@ namespace Akka.Zab.Client.Leadership;
 
 /// <summary>
 /// Sent to the candidate when it becomes the leader. It leads until <see cref="LostLeadership"/> with the same token.
-/// <see cref="ZabLeadership.Props"/> passes it to the factory instead.
+/// <see cref="ZabLeadership.Props"/> and <see cref="ZabSingleton"/> pass it to their factory instead.
 /// </summary>
 /// <param name="Path">The election's znode.</param>
 /// <param name="FencingToken">
@@ -33,33 +33,10 @@ public sealed record BecomeLeader(string Path, long FencingToken)
 /// <param name="FencingToken">The token of the preceding <see cref="BecomeLeader"/>.</param>
 public sealed record LostLeadership(string Path, long FencingToken);
 
-/// <summary>
-/// Sent to the candidate when it has left the election and cannot rejoin with this client. The election actor has
-/// stopped.
-/// </summary>
+/// <summary>Sent to the candidate when it has left the election, and does not rejoin by itself.</summary>
 /// <param name="Path">The election's znode.</param>
 /// <param name="Error">
-/// The cause: <see cref="ZabError.SessionExpired"/> if the client's session has ended or the sessions were disposed;
-/// null if supervision has ended the candidacy, and for other failures, which are logged.
+/// The cause: <see cref="ZabError.SessionExpired"/> if the client actor has stopped or its sessions were disposed; null
+/// for a failure that is no error of the servers, which is logged.
 /// </param>
 public sealed record LeadershipOver(string Path, ZabError? Error);
-
-/// <summary>
-/// Send this to the actor started by <see cref="ZabLeadership"/> to step down and leave the election. A
-/// candidate that was leading receives <see cref="LostLeadership"/>.
-/// </summary>
-public sealed record Resign
-{
-    /// <summary>The only instance.</summary>
-    public static Resign Instance { get; } = new();
-}
-
-/// <summary>
-/// Send this to the actor started by <see cref="ZabLeadership"/> to rejoin the election at the end of the queue.
-/// Ignored if the candidate has not left.
-/// </summary>
-public sealed record StandAgain
-{
-    /// <summary>The only instance.</summary>
-    public static StandAgain Instance { get; } = new();
-}

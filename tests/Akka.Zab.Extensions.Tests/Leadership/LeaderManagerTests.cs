@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Extensions.Tests.Messages;
@@ -199,22 +200,42 @@ public sealed class LeaderManagerTests(OneServer server) : MessageTest(server), 
     }
 
     [Fact]
-    public async Task It_takes_turns_with_a_candidate_of_Start()
+    public async Task It_takes_turns_with_a_candidate_of_JoinElection()
     {
         var (candidate, observer) = (new Probe(Sys), new ZabElection(Other, "/e", ""));
-        var election = ZabLeadership.Start(Sys, Other, "/e", candidate.Ref);
+        var (zab, join) = (ZabClientActor.Start(Sys, Servers), new JoinElection("/e", candidate.Ref));
+        zab.Tell(join);
         await candidate.NextAsync<BecomeLeader>();
         var manager = Sys.ActorOf(Manager(Announcing));
         await UntilChildrenAsync("/e", 2);
         Assert.Empty(((ActorRefWithCell)manager).Children);
 
-        await candidate.AskAsync<LostLeadership>(election, Resign.Instance);
+        zab.Tell(new LeaveElection("/e", candidate.Ref));
+        await candidate.NextAsync<LostLeadership>();
         var (term, _) = await NextTermAsync();
-        election.Tell(StandAgain.Instance);
+        zab.Tell(join);
         await UntilChildrenAsync("/e", 2);
         Assert.Equal(new Candidate($"{manager.Path}", term.FencingToken), await observer.GetLeaderAsync());
         Sys.Stop(manager);
         Assert.True((await candidate.NextAsync<BecomeLeader>()).FencingToken > term.FencingToken);
+    }
+
+    [Fact]
+    public async Task After_a_loss_no_message_is_forwarded_even_if_the_child_still_runs()
+    {
+        var (manager, letters) = (Sys.ActorOf(Manager(Announcing)), new Probe(Sys));
+        var (_, child) = await NextTermAsync();
+        Worker.Run(child, Block);
+        await _busy.Task.WaitAsync(Timeout);
+        Sys.EventStream.Subscribe<DeadLetter>(letters.Ref);
+
+        Other.Abandon();
+        await OneServer.UntilAsync(() => HasPendingStop(child));
+        manager.Tell("order");
+        await manager.Ask<ActorIdentity>(new Identify(null));
+        _workDone.SetResult();
+
+        Assert.Equal(manager, (await letters.NextAsync<DeadLetter>()).Recipient);
     }
 
     [Fact]

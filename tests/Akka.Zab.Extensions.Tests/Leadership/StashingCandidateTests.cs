@@ -1,10 +1,5 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Cluster.Tools.Singleton;
-using Akka.Configuration;
-using Akka.Event;
 using Akka.Pattern;
-using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
@@ -13,19 +8,15 @@ using Backoff = Akka.Pattern.Backoff;
 
 namespace Akka.Zab.Extensions.Tests.Leadership;
 
-/// <summary>The manual's advice for actors that stash, and that are told of their terms.</summary>
+/// <summary>The documented advice for actors that restart or stash, and use <see cref="JoinElection"/>.</summary>
 public sealed class StashingCandidateTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
 {
     private static readonly IOException Failure = new("The test fails this actor.");
 
-    [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public async Task A_restarted_actor_works_again_only_if_it_drops_the_old_loss(bool usesClientActor, bool drops)
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_restarted_actor_works_again_only_if_it_drops_the_old_loss(bool drops)
     {
-        var (told, join) = (new Probe(Sys), Joining(usesClientActor));
+        var (told, join) = (new Probe(Sys), Joining());
         var actor = Sys.ActorOf(Props.Create(() => new Waiter(join, told.Ref, drops)));
         await told.NextAsync<BecomeLeader>();
 
@@ -34,12 +25,10 @@ public sealed class StashingCandidateTests(OneServer server) : MessageTest(serve
         Assert.Equal(drops, await actor.Ask<bool>("Do you work?"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_supervisor_that_stops_the_actor_discards_a_stashed_term(bool usesClientActor)
+    [Fact]
+    public async Task A_supervisor_that_stops_the_actor_discards_a_stashed_term()
     {
-        var (told, join, instances) = (new Probe(Sys), Joining(usesClientActor), 0);
+        var (told, join, instances) = (new Probe(Sys), Joining(), 0);
         Action<IActorContext> constructor = context =>
         {
             join(context);
@@ -64,87 +53,23 @@ public sealed class StashingCandidateTests(OneServer server) : MessageTest(serve
         Assert.True((await told.NextAsync<BecomeLeader>()).FencingToken > successor.FencingToken);
     }
 
-    [Fact, Trait("Tier", "System")]
-    public async Task The_fenced_singleton_serves_through_a_restart_and_a_handover()
-    {
-        await using var sessions = new ZabSessions(Servers);
-        var (store, rival) = (new Store(), await new ZabElection(Other, "/leaders/billing", "rival").LeadAsync());
-        using var first = await StartNodeAsync(sessions, store, seed: null);
-        using var second = await StartNodeAsync(sessions, store, Cluster.Cluster.Get(first).SelfAddress);
-        var proxy = second.ActorOf(
-            ClusterSingletonProxy.Props("/user/billing", ClusterSingletonProxySettings.Create(second)));
-        var early = proxy.Ask<long>(new Bill(0), Timeout);
-        await UntilChildrenAsync("/leaders/billing", 2);
-        Assert.Empty(store.Tokens);
-        await rival.DisposeAsync();
-        var token = await early;
-
-        proxy.Tell(new Bill(-1));
-        token = await SendUntilAnotherTermAsync(token);
-        var left = CoordinatedShutdown.Get(first).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
-        token = await SendUntilAnotherTermAsync(token);
-        await left.WaitAsync(Timeout);
-
-        Assert.Equal(token, await proxy.Ask<long>(new Bill(2), Timeout));
-        Assert.Equal(store.Tokens.Order(), store.Tokens);
-        Assert.Equal(3, store.Tokens.Distinct().Count());
-
-        async Task<long> SendUntilAnotherTermAsync(long before)
-        {
-            await OneServer.UntilAsync(() =>
-            {
-                proxy.Tell(new Bill(1));
-                return store.Tokens.Last() > before;
-            });
-            return await proxy.Ask<long>(new Bill(2), Timeout);
-        }
-    }
-
     [Fact]
-    public async Task The_fenced_singleton_rejoins_after_a_refusal()
+    public async Task A_failing_actor_gives_way_by_leaving()
     {
-        var attempts = 0;
-        await using var sessions = new ZabSessions(
-            token => ++attempts == 1 ? throw new NoAuthException() : ZabClient.ConnectAsync(Servers, null, token));
+        var election = new ZabElection(Other, "/leaders/scheduler", "healthy");
+        var (first, zab) = (await election.LeadAsync(), ZabClientActor.Start(Sys, Servers));
+        Sys.ActorOf(Props.Create(() => new FailingScheduler(zab)));
+        await UntilChildrenAsync("/leaders/scheduler", 2);
+        var standby = election.LeadAsync();
 
-        var token = await Sys.ActorOf(Props.Create(() => new Billing(sessions, new Store()))).Ask<long>(new Bill(1));
+        await first.DisposeAsync();
 
-        Assert.Equal(token, (await new ZabElection(Other, "/leaders/billing", "").GetLeaderAsync())?.FencingToken);
+        Assert.True((await standby.WaitAsync(Timeout)).IsHeld);
+        await UntilChildrenAsync("/leaders/scheduler", 2);
     }
 
-    [Fact]
-    public async Task Start_checks_the_internal_that_shows_it_a_restart()
+    private Action<IActorContext> Joining()
     {
-        using var system = ActorSystem.Create("app", "akka.loglevel = DEBUG");
-        var log = new Probe(system);
-        system.EventStream.Subscribe(log.Ref, typeof(Debug));
-
-        ZabLeadership.Start(system, Other, "/e", new Probe(system).Ref);
-
-        log.Ref.Tell(Done.Instance);
-        var lines = new List<string>();
-        while (await log.NextAsync() is Debug line) lines.Add($"{line.Message}");
-        Assert.Contains("Found the property ActorCell.Actor in Akka.NET.", lines);
-    }
-
-    private static async Task<ActorSystem> StartNodeAsync(ZabSessions sessions, IBillStore store, Address? seed)
-    {
-        var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString($$"""
-            {{OneServer.Remoting}}
-            akka { loglevel = OFF, actor.provider = cluster }
-            akka.cluster { gossip-interval = 100ms, leader-actions-interval = 100ms }
-            """).WithFallback(ClusterSingleton.DefaultConfig()));
-        var cluster = Cluster.Cluster.Get(system);
-        await cluster.JoinAsync(seed ?? cluster.SelfAddress).WaitAsync(Timeout);
-        var billing = Props.Create(() => new Billing(sessions, store));
-        system.ActorOf(
-            ClusterSingletonManager.Props(billing, ClusterSingletonManagerSettings.Create(system)), "billing");
-        return system;
-    }
-
-    private Action<IActorContext> Joining(bool usesClientActor)
-    {
-        if (!usesClientActor) return context => ZabLeadership.Start(context, Other, "/e", context.Self);
         var zab = ZabClientActor.Start(Sys, Servers);
         return context =>
         {
@@ -153,14 +78,13 @@ public sealed class StashingCandidateTests(OneServer server) : MessageTest(serve
         };
     }
 
-    private sealed class Store : IBillStore
+    private sealed class FailingScheduler : ReceiveActor
     {
-        public ConcurrentQueue<long> Tokens { get; } = new();
-
-        public long Write(Bill bill, long token)
+        public FailingScheduler(IActorRef zab)
         {
-            Tokens.Enqueue(bill.Number < 0 ? throw Failure : token);
-            return token;
+            zab.Tell(new LeaveElection("/leaders/scheduler", Self));
+            zab.Tell(new JoinElection("/leaders/scheduler", Self) { Id = Environment.MachineName });
+            Receive<BecomeLeader>(static void (_) => throw Failure);
         }
     }
 

@@ -39,7 +39,7 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
         Assembly[] assemblies = [typeof(ZabClient).Assembly, typeof(ZabSource).Assembly, typeof(ZabOptions).Assembly];
         var types = assemblies.SelectMany(static assembly => assembly.GetExportedTypes()).ToList();
         var messages = types.Where(static type => IsRecord(type) && type != typeof(ZabClientActorOptions)
-            && (type.Namespace == typeof(AcquireLock).Namespace || type.Namespace == typeof(Resign).Namespace
+            && (type.Namespace == typeof(AcquireLock).Namespace || type.Namespace == typeof(BecomeLeader).Namespace
                 || type.IsSubclassOf(typeof(ReadRequest))
                 && (type.Name.Contains("Watch") || type.GetProperty("Watch") is not null)));
         var methods = types.Where(static type => !IsRecord(type)).SelectMany(static type => type.GetMethods())
@@ -67,7 +67,7 @@ public sealed class ActorContractTests(OneServer server) : MessageTest(server), 
         switch (use.Kind)
         {
             case UseKind.Hold:
-                Assert.Equal(use.RestartRejoins, !before.Equals(after));
+                Assert.Equal(before, after);
                 Assert.Empty(await actor.ReceivedAsync());
                 Assert.Equal(1, await ChildCountAsync(Other, path));
                 break;

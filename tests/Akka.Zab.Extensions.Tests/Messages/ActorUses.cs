@@ -46,9 +46,6 @@ internal sealed record ActorUse(
 {
     /// <summary>Runs in the actor's <c>PostStop</c>.</summary>
     public Action<ActorTools>? End { get; init; }
-
-    /// <summary>True if a restart starts a new term.</summary>
-    public bool RestartRejoins { get; init; }
 }
 
 /// <summary>The rows of <see cref="ActorContractTests"/>.</summary>
@@ -56,26 +53,11 @@ internal static class ActorUses
 {
     public const int Writes = 100;
 
-    private const string WithClient = "ZabLeadership.Start(IActorRefFactory, ZabClient, String, IActorRef, String)";
-    private const string WithSessions = "ZabLeadership.Start(IActorRefFactory, Func`2, String, IActorRef, String)";
-
     public static IReadOnlyDictionary<string, ActorUse> All { get; } = new Dictionary<string, ActorUse>
     {
-        ["leadership, context, client"] = Leadership(
-            static (actor, tools) => ZabLeadership.Start(actor, tools.Zab, tools.Path, actor.Self), WithClient),
-        ["leadership, system, client"] = Leadership(
-            static (actor, tools) => ZabLeadership.Start(actor.System, tools.Zab, tools.Path, actor.Self), WithClient),
-        ["leadership, context, sessions"] = Leadership(
-            static (actor, tools) => ZabLeadership.Start(actor, tools.Sessions, tools.Path, actor.Self), WithSessions),
-        ["leadership, system, sessions"] = Leadership(
-            static (actor, tools) => ZabLeadership.Start(actor.System, tools.Sessions, tools.Path, actor.Self)),
-        ["leadership, context, new id"] = Leadership(static (actor, tools) =>
-            ZabLeadership.Start(actor, tools.Zab, tools.Path, actor.Self, $"{Guid.NewGuid()}")),
-        ["leadership, system, new lambda"] = Leadership(static (actor, tools) =>
-            ZabLeadership.Start(actor.System, token => tools.Sessions(token), tools.Path, actor.Self)),
         ["election"] = Message<BecomeLeader>(
             UseKind.Hold, static (self, tools) => new JoinElection(tools.Path, self),
-            nameof(JoinElection), nameof(LeaveElection)),
+            nameof(JoinElection), nameof(LeaveElection), nameof(LostLeadership), nameof(LeadershipOver)),
         ["lock"] = Message<LockAcquired>(
             UseKind.Hold, static (self, tools) => new AcquireLock(tools.Path, self),
             nameof(AcquireLock), nameof(ReleaseLock), nameof(LockUnavailable), nameof(LockReleased), nameof(LockLost)),
@@ -116,14 +98,6 @@ internal static class ActorUses
             nameof(CorrelatedRequest), nameof(CorrelatedReply)),
         ["writes by client"] = Write(static (tools, create) => _ = tools.Zab.MultiAsync([create])),
     };
-
-    private static ActorUse Leadership(Action<IActorContext, ActorTools> start, string covers = "") =>
-        new(
-            UseKind.Hold, typeof(BecomeLeader), start,
-            covers, nameof(LostLeadership), nameof(LeadershipOver), nameof(Resign), nameof(StandAgain))
-        {
-            RestartRejoins = true,
-        };
 
     private static ActorUse Message<TConfirmation>(
         UseKind kind, Func<IActorRef, ActorTools, object> message, params string[] covers) => new(

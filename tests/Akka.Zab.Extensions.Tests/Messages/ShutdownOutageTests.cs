@@ -22,7 +22,8 @@ public sealed class ShutdownOutageTests(OneServer server) : MessageTest(server),
             $"akka.zab.client {{ transport = wire, servers = [\"127.0.0.1:{proxy.Port}\"], chroot = \"{Root}\" }}");
         var zab = await (endsWithSystem ? ZabClient.ConnectAsync(config, Sys) : ZabClient.ConnectAsync(servers));
         var (candidate, delay) = (new Probe(Sys), ShutdownDelay.Of(Sys));
-        var election = ZabLeadership.Start(Sys, zab, "/e", candidate.Ref);
+        var election = Sys.ActorOf(
+            ZabLeadership.Props(_ => new(zab), "/e", term => Leadership.Worker.Of(_ => candidate.Ref.Tell(term))));
         await candidate.NextAsync<BecomeLeader>();
         // The termination would time out if it waited for this limit.
         delay.Limit = TimeSpan.FromHours(1);

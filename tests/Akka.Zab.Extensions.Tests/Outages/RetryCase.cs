@@ -30,15 +30,6 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     public Task ElectionOfSessionsAsync() => LeadAsync(new(_sessions, "/x", "a"));
 
-    public async Task LeadershipOfClientAsync()
-    {
-        var zab = await _sessions.GetAsync();
-        await ClaimAsync(owner => ZabLeadership.Start(server.System, zab, "/x", owner));
-    }
-
-    public Task LeadershipOfSessionsAsync() =>
-        ClaimAsync(owner => ZabLeadership.Start(server.System, _sessions, "/x", owner));
-
     public Task JoinElectionAsync() => ClaimAsync(owner => ClientActor().Tell(new JoinElection("/x", owner), owner));
 
     public Task AcquireLockAsync() => ClaimAsync(owner => ClientActor().Tell(new AcquireLock("/x", owner), owner));

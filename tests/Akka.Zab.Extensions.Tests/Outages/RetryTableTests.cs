@@ -13,8 +13,6 @@ public sealed class RetryTableTests(OneServer server) : IClassFixture<OneServer>
     [Theory]
     [InlineData("x+++xx", nameof(RetryCase.ElectionOfClientAsync))]
     [InlineData("++++xx", nameof(RetryCase.ElectionOfSessionsAsync))]
-    [InlineData("x+++xx", nameof(RetryCase.LeadershipOfClientAsync))]
-    [InlineData("++++xx", nameof(RetryCase.LeadershipOfSessionsAsync))]
     [InlineData("++++xx", nameof(RetryCase.JoinElectionAsync))]
     [InlineData("++++xx", nameof(RetryCase.AcquireLockAsync))]
     [InlineData("+++++x", nameof(RetryCase.PartitionsAsync))]

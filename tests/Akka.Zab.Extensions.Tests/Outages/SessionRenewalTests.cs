@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
@@ -122,7 +123,6 @@ public sealed partial class SessionRenewalTests(OneServer server) : IClassFixtur
     public async Task A_null_client_still_selects_the_overloads_for_one_session()
     {
         Assert.Throws<ArgumentNullException>("zab", () => new ZabElection(null!, "/a", "one"));
-        Assert.Throws<ArgumentNullException>("zab", () => ZabLeadership.Start(null!, null!, "/a", ActorRefs.Nobody));
         await Assert.ThrowsAsync<ArgumentNullException>("zab", () => ZnodeCache.StartAsync(null!, "/a"));
         await Assert.ThrowsAsync<ArgumentNullException>("zab", () => ZabConfiguration<Limits>.StartAsync(null!, "/a", Json.Default.Limits));
     }
@@ -216,7 +216,8 @@ public sealed partial class SessionRenewalTests(OneServer server) : IClassFixtur
     {
         public Scheduler(ZabSessions sessions, ChannelWriter<object> messages)
         {
-            ZabLeadership.Start(Context, sessions, "/leaders/scheduler", Self);
+            ZabClientActor.Start(Context.System, sessions)
+                .Tell(new JoinElection("/leaders/scheduler", Self), ActorRefs.NoSender);
             ReceiveAny(message => messages.TryWrite(message));
         }
     }

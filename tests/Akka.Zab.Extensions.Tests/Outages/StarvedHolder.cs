@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 using Medallion.Threading;
@@ -87,9 +88,9 @@ internal static class StarvedHolder
         var stopped = new CancellationTokenSource();
         var child = Leadership.Worker.Of(_ => group.Add("child", stopped.Token), stopped: stopped.Cancel);
         system.ActorOf(ZabLeadership.Props(_ => new(zab), $"/{group.Name}/child", _ => child));
-        ZabLeadership.Start(
-            system, zab, $"/{group.Name}/actor",
-            system.ActorOf(Props.Create(() => new Leader(group)).WithDispatcher("pinned")));
+        var leader = system.ActorOf(Props.Create(() => new Leader(group)).WithDispatcher("pinned"));
+        ZabClientActor.Start(system, new ZabSessions(_ => Task.FromResult(zab)))
+            .Tell(new JoinElection($"/{group.Name}/actor", leader), ActorRefs.NoSender);
     }
 
     private sealed record Group(string Name)

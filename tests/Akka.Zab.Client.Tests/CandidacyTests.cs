@@ -6,14 +6,14 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Tests;
 
 /// <summary>What the candidate of an election is told; the test plays the server, in virtual time.</summary>
-public class LeadershipActorTests : ClientTestKit
+public class CandidacyTests : ClientTestKit
 {
     private readonly Queue<NumberedRequest> _requests = [];
 
     [Fact]
     public async Task Who_wins_is_told_and_who_loses_is_told_and_stands_again_with_a_new_token()
     {
-        await StartAsync();
+        _ = Stand(await Connect());
         var node = Win(7);
         Answer(Next<GetData>(), new ErrorReply(ZabError.NoNode));
         ExpectMsg(new LostLeadership("/e", 7));
@@ -34,92 +34,67 @@ public class LeadershipActorTests : ClientTestKit
     }
 
     [Fact]
-    public async Task Who_resigns_is_told_before_anybody_else_can_lead_and_stands_again_when_asked()
+    public async Task A_leader_that_leaves_is_told_before_anybody_else_can_lead()
     {
-        var leadership = await StartAsync();
+        using var leave = new CancellationTokenSource();
+        _ = Stand(await Connect(), leave.Token);
         var node = Lead(7);
-        leadership.Tell(Resign.Instance);
-        leadership.Tell(Resign.Instance);
+        leave.Cancel();
         Release(node);
         ExpectMsg(new LostLeadership("/e", 7), TimeSpan.Zero);
-        leadership.Tell(StandAgain.Instance);
-        Win(8);
     }
 
     [Fact]
-    public async Task Who_resigns_before_winning_withdraws_and_what_is_won_nevertheless_is_given_up()
+    public async Task A_candidate_that_leaves_before_it_wins_releases_its_lock_node()
     {
-        var leadership = await StartAsync();
+        using var leave = new CancellationTokenSource();
+        _ = Stand(await Connect(), leave.Token);
         var create = Next<Create>();
-        leadership.Tell(Resign.Instance);
-        await leadership.Ask<ActorIdentity>(new Identify(null));
+        leave.Cancel();
         var node = Created(create, 7);
         List(node);
         Release(node);
-        leadership.Tell(StandAgain.Instance);
-        Win(8);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task The_death_of_the_candidate_gives_up_the_lead_or_the_place_in_the_line(bool leads)
-    {
-        var candidate = CreateTestProbe();
-        var leadership = Watch(ZabLeadership.Start(Sys, await Connect(), "/e", candidate));
-        var node = Created(Next<Create>(), 7);
-        List(leads ? [node] : ["/e/lock-0000000001", node]);
-        Answer(Next<GetData>(), new DataReply([], default));
-        if (leads) candidate.ExpectMsg(new BecomeLeader("/e", 7));
-        Sys.Stop(candidate);
-        Release(node);
-        ExpectTerminated(leadership);
-    }
-
-    [Fact]
-    public async Task To_stop_it_gives_up_the_lead_and_tells_the_candidate()
-    {
-        var leadership = await StartAsync();
-        var node = Lead(7);
-        Sys.Stop(leadership);
-        ExpectMsg(new LostLeadership("/e", 7));
-        Release(node);
+        ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
     public async Task The_end_of_the_session_is_the_end_of_it()
     {
         var zab = await Connect();
-        var leadership = Watch(ZabLeadership.Start(Sys, zab, "/e", TestActor));
+        var over = Stand(zab);
         zab.Abandon();
-        ExpectMsg(new LeadershipOver("/e", ZabError.SessionExpired));
-        ExpectTerminated(leadership);
+        Assert.Equal(new LeadershipOver("/e", ZabError.SessionExpired), await over.WaitAsync(Hang.Limit));
     }
 
     [Fact]
     public async Task A_failure_that_passes_is_logged_and_tried_again()
     {
         var (zab, attempts) = (await Connect(), 0);
-        EventFilter.Warning(start: "Could not join the election /e").ExpectOne(() => ZabLeadership.Start(
-            Sys, _ => attempts++ == 0 ? throw ZabException.For(ZabError.OperationTimeout) : ValueTask.FromResult(zab),
-            "/e", TestActor));
+        var election = new ZabElection(
+            _ => attempts++ == 0 ? throw ZabException.For(ZabError.OperationTimeout) : ValueTask.FromResult(zab),
+            "/e", "a");
+        EventFilter.Warning(start: "Could not join the election /e").ExpectOne(void () => Stand(election, default));
         Win(8);
     }
 
     [Fact]
     public async Task A_missing_chroot_ends_the_candidacy()
     {
-        await StartAsync();
+        var over = Stand(await Connect());
         Created(Next<Create>(), 7);
         // A listing that was sent behind the create is repeated if it lacks the node.
         List();
         List();
         Answer(Next<Delete>(), DoneReply.Instance);
         Answer(Next<Exists>(), new ErrorReply(ZabError.NoNode));
-        ExpectMsg(new LeadershipOver("/e", ZabError.NoNode));
+        Assert.Equal(new LeadershipOver("/e", ZabError.NoNode), await over.WaitAsync(Hang.Limit));
     }
 
-    private async Task<IActorRef> StartAsync() => ZabLeadership.Start(Sys, await Connect(), "/e", TestActor);
+    private Task<LeadershipOver?> Stand(ZabClient zab, CancellationToken leave = default) =>
+        Stand(new ZabElection(zab, "/e", "a"), leave);
+
+    private Task<LeadershipOver?> Stand(ZabElection election, CancellationToken leave) =>
+        Task.Run(() => new Candidacy(election, TestActor.Tell, Log).RunAsync(leave));
 
     /// <summary>Returns the next request, after answering heartbeats and removals of watches.</summary>
     private List<NumberedRequest> Next<T>()
