@@ -2,16 +2,20 @@ using Akka.Actor;
 
 namespace Akka.Zab.Sample;
 
-/// <summary>The cluster singleton, which records all orders. It runs only with a lease.</summary>
+/// <summary>The singleton, which records all orders. A real store would refuse a lower fencing token.</summary>
 internal sealed class Billing : ReceiveActor
 {
     private readonly Ledger _ledger = new("billing");
 
-    public Billing() => Receive<Order>(order =>
+    public Billing(long fencingToken)
     {
-        _ledger.Append(order);
-        Sender.Tell(new Receipt(order.Account, order.Price));
-    });
+        Console.WriteLine($"billing has the fencing token {fencingToken}");
+        Receive<Order>(order =>
+        {
+            _ledger.Append(order);
+            Sender.Tell(new Receipt(order.Account, order.Price));
+        });
+    }
 
     protected override void PostStop() => _ledger.Dispose();
 }

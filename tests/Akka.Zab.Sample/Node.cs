@@ -46,7 +46,7 @@ internal static class Node
     {
         akka.WithRemoting(host, port)    // "127.0.0.1", 0
             .WithZabSeedNodes(servers)   // "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053"
-            .WithSingleton<Billing>("billing", Props.Create<Billing>());
+            .WithZabSingleton<Billing>("billing", term => Props.Create(() => new Billing(term.FencingToken)));
 
         akka.WithShardRegion<Account>(
             "accounts",

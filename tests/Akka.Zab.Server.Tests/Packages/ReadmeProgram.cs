@@ -46,7 +46,7 @@ internal static class ReadmeProgram
 
             class Billing : ReceiveActor
             {
-                public Billing()
+                public Billing(long fencingToken)
                 {
                     var zab = Front;
                     {{samples.Single(code => code.Contains("SetPrice"))}}
