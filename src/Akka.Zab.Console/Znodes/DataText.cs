@@ -98,7 +98,7 @@ internal static class DataText
     {
         if (IndentationOf(text) is not <= MaxIndentation) return null;
         using var json = JsonDocument.Parse(text);
-        return JsonSerializer.Serialize(json.RootElement, _indented);
+        return JsonEscapes.OnlyInvisible(JsonSerializer.Serialize(json.RootElement, _indented));
     }
 
     /// <summary>

@@ -30,6 +30,29 @@ public sealed class DataTextTests
         [new DataLine("{"), new DataLine("  ", "\"a<b>\"", ": \"é\""), new DataLine("}")],
         DataText.Lines("""{"a<b>":"é"}"""u8.ToArray(), DataForm.Json));
 
+    [Theory]
+    [InlineData("\U0001F600 \U00020BB7 \U0001D11E")]
+    [InlineData("\U0001F469\u200D\U0001F4BB \u2764\uFE0F")]
+    [InlineData("\U0001F3F4\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F")]
+    [InlineData("\u65E5\u3000\u672C \u0645\u06CC\u200C\u0631\u0648\u0645")]
+    public void JSON_shows_visible_characters_however_they_are_stored(string text)
+    {
+        Assert.Equal(text, ShownAsJson(text));
+        Assert.Equal(text, ShownAsJson(System.Text.Json.JsonEncodedText.Encode(text).Value));
+    }
+
+    [Theory]
+    [InlineData("a\u202Eb\u2066c\u200F\u061C", @"a\u202Eb\u2066c\u200F\u061C")]
+    [InlineData("a\u200Db\u200B\u00A0\uFEFF\u2028", @"a\u200Db\u200B\u00A0\uFEFF\u2028")]
+    [InlineData("\U0001F600\U000E0067", "\U0001F600" + @"\uDB40\uDC67")]
+    [InlineData(@"\u0000\u001b\u007f\u0085\n", @"\u0000\u001B\u007F\u0085\n")]
+    [InlineData(@"\\u00E9 \\\u00E9", @"\\u00E9 \\é")]
+    public void JSON_shows_invisible_characters_as_escapes(string stored, string shown) =>
+        Assert.Equal(shown, ShownAsJson(stored));
+
+    private static string ShownAsJson(string text) =>
+        DataText.Lines(Encoding.UTF8.GetBytes($"[\"{text}\"]"), DataForm.Json)[1].Text[3..^1];
+
     [Fact]
     public void A_hex_dump_includes_printable_characters() => Assert.Equal(
         [new DataLine("", "0000", $"  00 41 ff{new string(' ', 41)}·A·")], DataText.Lines([0, 0x41, 0xff], DataForm.Hex));
