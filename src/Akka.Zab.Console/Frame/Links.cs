@@ -5,8 +5,9 @@ namespace Akka.Zab.Pages.Frame;
 /// <summary>The URLs of the pages that take parameters.</summary>
 internal static class Links
 {
-    /// <summary>The tree page with a znode selected: now, or as it was at a point.</summary>
-    public static string Tree(string path, HistoryPoint? then = null) => Of("/tree", ("at", path), ("then", then?.ToString()));
+    /// <summary>The tree page with a znode selected: now, or as it was at a point. It can show a search.</summary>
+    public static string Tree(string path, HistoryPoint? then = null, string? find = null) =>
+        Of("/tree", ("at", path), ("then", then?.ToString()), ("find", find is "" ? null : find));
 
     /// <summary>The history page, comparing a subtree at a point with the present.</summary>
     public static string History(string path, HistoryPoint? since) =>

@@ -59,7 +59,7 @@ internal sealed class PageServer : IAsyncDisposable
         // At the top, a notification would cover the page's buttons.
         services.AddMudServices(static mud => mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomCenter);
         services.AddSingleton(new SharedBoards(TimeProvider.System));
-        services.AddScoped(_ => new Live(recorder)).AddScoped<Visitor>().AddScoped<LockCache>();
+        services.AddScoped(_ => new Live(recorder)).AddScoped<Visitor>().AddScoped<LockCache>().AddScoped<Dialogs>();
         var web = builder.Build();
         web.UseRouting();
         web.UseAntiforgery();

@@ -8,6 +8,9 @@ internal interface ITreeListing
     /// <summary>Returns the stat; null if the znode is missing or not readable.</summary>
     Stat? StatOf(string path);
 
+    /// <summary>Returns the number of children; null if the znode is not readable.</summary>
+    int? ChildCountOf(string path);
+
     /// <summary>Returns the sorted names of the children; empty if the znode is missing or not readable.</summary>
     IReadOnlyList<string> NamesIn(string path);
 }

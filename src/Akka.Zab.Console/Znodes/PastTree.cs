@@ -16,6 +16,8 @@ internal sealed class PastTree : ITreeListing
 
     public Stat? StatOf(string path) => _stats.GetValueOrDefault(path);
 
+    public int? ChildCountOf(string path) => StatOf(path)?.ChildCount;
+
     public IReadOnlyList<string> NamesIn(string path) => _names.GetValueOrDefault(path) ?? [];
 
     /// <summary>True if the children of the znode must still be read. It is false for a znode that is not known to have any.</summary>

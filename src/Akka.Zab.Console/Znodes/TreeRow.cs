@@ -2,6 +2,11 @@ using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.Znodes;
 
+/// <summary>The rows of the tree view.</summary>
+/// <param name="All">The rows, without their numbers of children.</param>
+/// <param name="Past">The past tree that has those numbers; null for the present.</param>
+internal sealed record TreeRows(List<TreeRow> All, ITreeListing? Past);
+
 /// <summary>A row of the tree view.</summary>
 /// <param name="Parent">The parent's path; empty for the root.</param>
 /// <param name="Name">The znode's name.</param>
@@ -24,6 +29,14 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
         text[0] == '/'
             ? Path.StartsWith(text, StringComparison.OrdinalIgnoreCase)
             : Name.Contains(text, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns the index of a znode's row, or -1. It builds no paths, since there can be many rows.</summary>
+    public static int IndexOf(List<TreeRow> rows, string path)
+    {
+        if (!path.StartsWith('/')) return -1;
+        var wanted = path == "/" ? new TreeRow("", "/", 0) : Of(path);
+        return rows.FindIndex(row => row.Name == wanted.Name && row.Parent == wanted.Parent);
+    }
 
     /// <summary>Lists the visible rows.</summary>
     /// <param name="tree">The tree.</param>

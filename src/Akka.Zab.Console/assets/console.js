@@ -1,4 +1,4 @@
-// Client-side behaviour of the console: the theme, keyboard shortcuts, transfers of values, and the cursor of the charts.
+// Client-side behaviour of the console: the theme, transfers of values, and the cursor of the charts.
 'use strict';
 (() => {
     const root = document.documentElement;
@@ -13,24 +13,8 @@
         if (copied) navigator.clipboard?.writeText(copied.dataset.copy);
     });
 
-    // The page counts as live only while new polls arrive, so every cause of a frozen page shows the same notice.
-    const maxAgeMs = 5000;
-    let polled, polledAt = Date.now();
-    const checkAge = () => {
-        const latest = document.querySelector('[data-polled]')?.dataset.polled;
-        if (latest !== polled || document.querySelector('[data-paused]')) [polled, polledAt] = [latest, Date.now()];
-        root.toggleAttribute('data-fresh', Date.now() - polledAt < maxAgeMs);
-    };
-    checkAge();
-    setInterval(checkAge, 500);
-
-    const hasDraft = () => [...document.querySelectorAll('[data-initial]')]
-        .some(area => area.value !== area.dataset.initial);
-    addEventListener('beforeunload', event => { if (hasDraft()) event.preventDefault(); });
-
-    // BrowserData.cs calls these.
+    // BrowserData.cs calls these, and those that the other scripts add.
     window.zab = {
-        hasDraft,
         paddedText: area => new TextEncoder().encode(area.value + ' '),
         download: async (name, stream) => {
             const href = URL.createObjectURL(new Blob([await stream.arrayBuffer()], { type: 'application/octet-stream' }));
@@ -39,26 +23,6 @@
             setTimeout(() => URL.revokeObjectURL(href), 60_000);
         },
     };
-
-    // A slash opens "Go to"; the arrow keys move through the tree.
-    document.addEventListener('keydown', event => {
-        if (event.target.closest('input,textarea,select')) return;
-        if (event.key === '/' && !document.querySelector('.mud-dialog')) {
-            event.preventDefault();
-            document.querySelector('[data-key="/"]')?.click();
-            return;
-        }
-        const row = event.target.closest('[role=treeitem]');
-        if (!row) return;
-        const rows = [...row.parentElement.querySelectorAll('[role=treeitem]')], at = rows.indexOf(row);
-        const open = { ArrowRight: 'false', ArrowLeft: 'true' }[event.key];
-        if (event.key === 'ArrowDown') rows[at + 1]?.focus();
-        else if (event.key === 'ArrowUp') rows[at - 1]?.focus();
-        else if (event.key === 'Enter' || event.key === ' ') row.click();
-        else if (open && row.ariaExpanded === open) row.querySelector('.c').click();
-        else return;
-        event.preventDefault();
-    });
 
     // The values under the cursor are shown over the live values, which keep updating underneath.
     let place = null;

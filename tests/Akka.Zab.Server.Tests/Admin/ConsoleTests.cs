@@ -135,6 +135,34 @@ public sealed partial class ConsoleTests
         Assert.Contains($"observer;127.0.0.1:{port + 3}", (await server.AskAsync("/znodes/zookeeper/config")).Text);
     }
 
+    [ToolFact]
+    public Task The_console_works_with_the_keyboard_alone() => InBrowserAsync(KeyboardPageChecks.RunAsync);
+
+    [ToolFact]
+    public Task The_tree_is_live_and_follows_its_address() => InBrowserAsync(LiveTreePageChecks.RunAsync);
+
+    [ToolFact]
+    public Task A_page_and_its_drafts_survive_a_restart() => InBrowserAsync(RecoveryPageChecks.RestartAsync);
+
+    [ToolFact]
+    public Task A_draft_is_restored_only_for_its_author() =>
+        // Playwright cancels the browser's prompt once its own password has been refused.
+        InBrowserAsync(RecoveryPageChecks.ChangeLoginAsync, new() { Username = "ann", Password = "old" });
+
+    [ToolFact]
+    public Task A_page_and_its_draft_survive_a_minute_without_a_quorum() =>
+        InBrowserAsync(RecoveryPageChecks.LoseQuorumAsync);
+
+    private static async Task InBrowserAsync(Func<IPage, Task> check, HttpCredentials? login = null)
+    {
+        SetDefaultExpectTimeout(30_000);
+        var chromium = FindBrowser();
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser =
+            await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
+        await check(await (await browser.NewContextAsync(new() { HttpCredentials = login })).NewPageAsync());
+    }
+
     /// <exception cref="MissingException">Chromium is not installed.</exception>
     internal static string FindBrowser() =>
         Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(static folder => Path.Combine(folder, "chromium"))
