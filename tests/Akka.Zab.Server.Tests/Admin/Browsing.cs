@@ -23,12 +23,15 @@ internal sealed class Browsing(IPlaywright playwright, IBrowser browser) : IAsyn
     /// <summary>Opens a blank page with its own logins and cookies.</summary>
     public Task<IPage> NewPageAsync(BrowserNewPageOptions? options = null) => browser.NewPageAsync(options);
 
+    /// <summary>Opens a blank page whose context can open further tabs.</summary>
+    public async Task<IPage> NewTabAsync(BrowserNewContextOptions options) =>
+        await (await browser.NewContextAsync(options)).NewPageAsync();
+
     /// <summary>Opens a page of the console, and waits until it is live.</summary>
     public async Task<IPage> OpenAsync(string address, BrowserNewPageOptions? options = null)
     {
         var page = await NewPageAsync(options);
-        await page.GotoAsync(address);
-        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+        await page.OpenLiveAsync(address);
         return page;
     }
 

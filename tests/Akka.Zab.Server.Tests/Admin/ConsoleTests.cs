@@ -155,12 +155,8 @@ public sealed partial class ConsoleTests
 
     private static async Task InBrowserAsync(Func<IPage, Task> check, HttpCredentials? login = null)
     {
-        SetDefaultExpectTimeout(30_000);
-        var chromium = FindBrowser();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser =
-            await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
-        await check(await (await browser.NewContextAsync(new() { HttpCredentials = login })).NewPageAsync());
+        await using var browsing = await Browsing.StartAsync();
+        await check(await browsing.NewTabAsync(new() { HttpCredentials = login }));
     }
 
     /// <exception cref="MissingException">Chromium is not installed.</exception>

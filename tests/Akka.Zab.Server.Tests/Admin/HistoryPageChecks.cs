@@ -125,7 +125,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
     {
         await page.GetByText("Open the tree as it was").ClickAsync();
         await Expect(page.Locator("#past")).ToContainTextAsync("UTC");
-        await TreeItem("/shop").PressAsync("ArrowRight");
+        await TreeItem("/shop").Locator(".c").ClickAsync();
         await TreeItem(Deleted).ClickAsync();
         await Expect(page.Locator("pre.code")).ToHaveTextAsync("<b>closed</b>");
         await Expect(TreeItem(Deleted).Locator(".cnt")).ToHaveTextAsync("1");
