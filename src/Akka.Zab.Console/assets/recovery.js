@@ -19,8 +19,9 @@
             if (urls.has(form)) continue;
             urls.set(form, location.href);
             const draft = location.href === restored?.url && pending.get(form.dataset.draft);
+            // An editor of another version must not get the text, or saving it would overwrite that version.
+            if (!draft || draft.base !== form.dataset.base) continue;
             pending.delete(form.dataset.draft);
-            if (!draft) continue;
             fieldsOf(form).forEach((field, i) => {
                 Object.assign(field, draft.fields[i]);
                 for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }));
