@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.TestKit;
 using Xunit;
@@ -19,9 +18,9 @@ public class ActorTests() : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect
         await ensemble.ExpireSessionAsync(zab);
         await probe.ExpectMsgAsync(new LockLost("/locks/prices", granted.FencingToken));
 
-        zab.Tell(new AddWatch("/price", AddWatchMode.Persistent), probe);
-        await probe.ExpectMsgAsync<DoneReply>();
+        zab.Tell(new Follow("/price", probe), probe);
+        await probe.ExpectMsgAsync(new FollowedState("/price"));
         await other.CreateAsync("/price", [5]);
-        await probe.ExpectMsgAsync<WatchEvent>(change => change.Path == "/price");
+        await probe.ExpectMsgAsync(new FollowedState("/price", ("/price", [5])));
     }
 }
