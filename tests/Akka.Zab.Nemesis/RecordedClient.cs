@@ -55,6 +55,7 @@ internal sealed class RecordedClient(
     /// <summary>Chooses the next action, as <see cref="RequestMix.Next"/> does.</summary>
     public (OperationKind Kind, Request Request)[]? Choose(Random chance)
     {
+        if (chance.Next(20) == 0) return CounterMix.Next(chance, log.NextValue);
         lock (_lock) return RequestMix.Next(chance, log.NextValue, Subtree);
     }
 
@@ -143,7 +144,7 @@ internal sealed class RecordedClient(
     {
         var session = WireReplies.Handshake(frame);
         Assert.NotNull(session);
-        var (_, timeout, number, secret, _, _, _, _) = session;
+        var (_, timeout, number, secret, _, _, _, _, _) = session;
         lock (_lock)
         {
             if (timeout <= 0)

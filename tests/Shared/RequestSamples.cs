@@ -27,5 +27,6 @@ internal static class RequestSamples
         new Refused(ZabError.Unimplemented), new Reconfigure("a", "b", "c", 4), new TransferLeadership(2),
         new CheckAbsent("/a"), new CheckUnchanged("/a", new Stat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), true),
         new RaiseSequence("/a", 7), new DeleteTree("/a") { UnchangedSince = 3 },
+        new AddToNumber("/a", -5_000_000_000, 6),
     ];
 }

@@ -17,6 +17,7 @@ internal static class OperationNames
         Sync => "sync",
         Check or CheckAbsent or CheckUnchanged => "check",
         RaiseSequence => "raiseSequence",
+        AddToNumber => "addToNumber",
         DeleteTree => "deleteTree",
         GetChildrenPage => "getChildrenPage",
         AddWatch => "addWatch",

@@ -26,7 +26,7 @@ internal static class OpCodeTable
         OpCode.Delete or OpCode.DeleteTree => ("DELE", Changes.Znodes),
         OpCode.Exists => ("EXIS", Changes.Nothing),
         OpCode.GetData => ("GETD", Changes.Nothing),
-        OpCode.SetData => ("SETD", Changes.Znodes),
+        OpCode.SetData or OpCode.AddToNumber => ("SETD", Changes.Znodes),
         OpCode.GetAcl => ("GETA", Changes.Nothing),
         OpCode.SetAcl => ("SETA", Changes.Znodes),
         OpCode.GetChildren or OpCode.GetChildren2 or OpCode.GetChildrenPage => ("GETC", Changes.Nothing),

@@ -81,7 +81,7 @@ internal static class ReplyShapes
     /// <summary>Of an operation that stands alone or in a multi.</summary>
     public static ReplyShape Of(OpCode type) => type switch
     {
-        OpCode.GetData or OpCode.Reconfig => ReplyShape.Data,
+        OpCode.GetData or OpCode.Reconfig or OpCode.AddToNumber => ReplyShape.Data,
         OpCode.SetData or OpCode.Exists or OpCode.SetAcl => ReplyShape.Stat,
         OpCode.Create or OpCode.Sync or OpCode.Confirm => ReplyShape.Path,
         OpCode.Create2 or OpCode.CreateContainer or OpCode.CreateTtl => ReplyShape.PathAndStat,

@@ -56,6 +56,7 @@ internal sealed record Operation(
         Delete delete => $"delete {delete.Path}{AtVersion(delete.Version)}",
         Multi multi => $"multi [{string.Join("; ", multi.Operations.Select(Text))}]",
         SetAcl set => $"set the ACL of {set.Path}{AtVersion(set.Version)}",
+        AddToNumber add => $"add {add.Amount} to {add.Path}{AtVersion(add.Version)}",
         IExtendedWrite write => $"{write.GetType().Name} {write.Path}",
         ReadRequest read => $"{read.GetType().Name} {read.Path}",
         _ => request.GetType().Name,

@@ -37,6 +37,10 @@ internal static class Operations
                 // Refused for a reason that has nothing to do with the tree: it changed nothing, and shows nothing.
                 if (answer.Event.Reply is ErrorReply { Error: var error } && !IsOfTheTree(error))
                     continue;
+                // The leader demands a version for a while after another write's conflict.
+                if (invoked.Request is AddToNumber { Version: -1 }
+                    && answer.Event.Reply is ErrorReply { Error: ZabError.BadVersion })
+                    continue;
                 if (ZxidConditions.Refused(invoked.Request, answer.Event.Reply))
                     continue;
                 operations.Add(operation with
@@ -132,6 +136,7 @@ internal static class Operations
     {
         private readonly Dictionary<long, long> writtenAt = [];
         private readonly Dictionary<long, long> closedAt = [];
+        private readonly Dictionary<string, long> numbers = [];
         private readonly Places places;
 
         public Fates(IReadOnlyList<Committed> committed, Places places)
@@ -167,7 +172,10 @@ internal static class Operations
                     writtenAt.TryAdd(Values.In(create.Data), at);
                     break;
                 case SetDataTxn set:
-                    writtenAt.TryAdd(Values.In(set.Data), at);
+                    var before = numbers.GetValueOrDefault(set.Path);
+                    if (AddToNumber.TryParse(set.Data, out var number))
+                        numbers[set.Path] = number;
+                    writtenAt.TryAdd(set.IsSum ? number - before : Values.In(set.Data), at);
                     break;
                 case SetAclTxn set:
                     writtenAt.TryAdd(Values.InAcl(set.Acl), at);
@@ -183,6 +191,7 @@ internal static class Operations
         {
             Create create => Values.In(create.Data),
             SetData set => Values.In(set.Data),
+            AddToNumber add => add.Amount,
             SetAcl set => Values.InAcl(set.Acl),
             Multi multi => multi.Operations.Select(ValueIn).FirstOrDefault(value => value != 0),
             _ => 0,

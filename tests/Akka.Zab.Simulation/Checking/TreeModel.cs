@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -67,7 +69,7 @@ internal sealed class TreeModel
 
     /// <summary>Whether the model knows what the request does.</summary>
     public static bool Knows(Request request) =>
-        request is Create or Delete or DeleteTree or SetData or SetAcl or Multi or CloseSession
+        request is Create or Delete or DeleteTree or SetData or SetAcl or Multi or CloseSession or AddToNumber
             or GetData or Exists or GetChildren;
 
     private (TreeModel, Reply) Created(long session, Create create)
@@ -129,9 +131,21 @@ internal sealed class TreeModel
             RaiseVersion { IsOfAcl: true } raise =>
                 Updated(path, node with { AclVersion = Math.Max(node.AclVersion + 1, raise.Version) }),
             RaiseVersion raise => Updated(path, node with { Version = Math.Max(node.Version + 1, raise.Version) }),
+            AddToNumber add => Added(add, node),
             DeleteTree => (WithoutSubtree(path), done),
             _ => throw new NotSupportedException($"The model lacks {write.GetType().Name}."),
         };
+    }
+
+    /// <summary>Assumes that the znode holds a small number, or nothing.</summary>
+    private (TreeModel, Reply) Added(AddToNumber add, Node node)
+    {
+        if (add.Version != -1 && add.Version != node.Version)
+            return Refuse(ZabError.BadVersion);
+        var before = node.Data is "" ? 0 : long.Parse(Convert.FromHexString(node.Data!), CultureInfo.InvariantCulture);
+        var sum = Encoding.ASCII.GetBytes((before + add.Amount).ToString(CultureInfo.InvariantCulture));
+        var next = WithData(new SetData(add.Path, sum)).Item1;
+        return (next, next.Read(new GetData(add.Path)));
     }
 
     // Clocks jump, so such a znode can be due at any time, even a container that never had a child.

@@ -32,6 +32,27 @@ public sealed class AuditLogTests : ActorTest
             FishForMessage<Info>(entry => $"{entry.Message}".Contains(field, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void An_add_is_logged_as_a_set_unless_the_servers_lack_it()
+    {
+        var bus = new LoggingBus();
+        bus.SetLogLevel(LogLevel.InfoLevel);
+        bus.Subscribe(TestActor, typeof(Info));
+        var audit = new AuditLog(new BusLogging(bus, "audit", GetType(), DefaultLogMessageFormatter.Instance));
+        Reply[] replies =
+            [new ErrorReply(ZabError.Unimplemented), new DataReply([], default), new ErrorReply(ZabError.NoAuth)];
+
+        foreach (var reply in replies)
+            audit.LogWrite(new AddToNumber("/n", 1), reply, 1, Identities.None, "127.0.0.1:5");
+
+        foreach (var result in (string[])["success", "failure"])
+        {
+            Assert.EndsWith(
+                $"operation=setData\tznode=/n\tresult={result}", $"{ExpectMsg<Info>().Message}",
+                StringComparison.Ordinal);
+        }
+    }
+
     [Theory]
     [InlineData("CN=admin", "CN%3Dadmin", "CN=admin")]
     [InlineData("CN=admin,O=Example", "CN%3Dadmin,O%3DExample", "CN=admin", "O=Example")]

@@ -27,7 +27,7 @@ public class EveryRequestTests
         Type[] ofSession = [typeof(CloseSession), typeof(Ping), typeof(Refused), typeof(SaslLogin), typeof(SetWatches)];
         var kinds = typeof(Request).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Request)) && type is { IsAbstract: false, IsPublic: true })
-            .Concat(ofSession);
+            .Concat(ofSession).Append(typeof(AddToNumber));
         Assert.Equal(
             kinds.Select(type => type.Name).Order(), RequestSamples.All.Select(request => request.GetType().Name).Order());
     }

@@ -66,6 +66,26 @@ public class HandshakeTests
     }
 
     [Fact]
+    public void A_client_sends_an_add_only_to_a_server_that_announces_it()
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var connected = new Connected(7, new byte[16], 4000, ActorRefs.Nobody) { Tracking = new Tracking(1, 2) };
+        ConnectResponse.Accept(output, connected, knowsReadOnly: true, knowsExtensions: true, maxRequest: 1000);
+
+        Assert.Null(Refusal(output.WrittenSpan[4..]));
+        // The response of 0.13 lacks the last byte.
+        Assert.Equal(ZabError.Unimplemented, Refusal(output.WrittenSpan[4..^1]));
+
+        static ZabError? Refusal(ReadOnlySpan<byte> response)
+        {
+            var answer = Client.Transport.WireReplies.Handshake(response)!;
+            var add = new NumberedRequest(1, new AddToNumber("/n", 1));
+            return new Client.Transport.WireCodec(true, 1000, answer.HasExtendedWrites, answer.HasAdds)
+                .TryWrite(new ArrayBufferWriter<byte>(), add, out _)?.Error;
+        }
+    }
+
+    [Fact]
     public void An_invalid_session_is_answered_by_zeros()
     {
         var output = new ArrayBufferWriter<byte>();

@@ -111,44 +111,6 @@ internal static class Work
         }
     }
 
-    public static async Task CounterAsync(Stage stage)
-    {
-        var (sure, unsure) = (0, 0);
-        await stage.AllAsync(Enumerable.Range(0, 4).Select(_ => AddAsync(new Place(stage))));
-        var last = await stage.StartAsync();
-        await last.Zab.SyncAsync();
-        var value = await new ZabCounter(last.Zab, "/counter").GetAsync();
-        if (value < sure || value > sure + unsure)
-            throw new InvalidOperationException($"{sure} to {sure + unsure} additions gave {value}.");
-        await stage.NothingIsLeftAsync("/counter");
-
-        async Task AddAsync(Place place)
-        {
-            while (!stage.IsOver)
-            {
-                var process = await place.ProcessAsync();
-                await KeepOnAsync(process, stage, async () =>
-                {
-                    try
-                    {
-                        await new ZabCounter(process.Zab, "/counter").AddAsync();
-                        sure++;
-                    }
-                    catch (ZabException e) when (e.Error == ZabError.ConnectionLoss && !process.IsGone)
-                    {
-                        unsure++;
-                    }
-                    catch (ZabException)
-                    {
-                        unsure++;
-                        throw;
-                    }
-                });
-                await stage.Pass(process, 1, 300_000);
-            }
-        }
-    }
-
     public static async Task DoubleBarrierAsync(Stage stage)
     {
         const int Parties = 4;
@@ -348,7 +310,7 @@ internal static class Work
         }
     }
 
-    private static async Task KeepOnAsync(Process process, Stage stage, Func<Task> workAsync, bool alsoUnsure = false)
+    public static async Task KeepOnAsync(Process process, Stage stage, Func<Task> workAsync, bool alsoUnsure = false)
     {
         try
         {
