@@ -9,11 +9,14 @@ namespace Akka.Zab.Pages.Locks;
 /// <summary>An ephemeral znode, from which a recipe is recognized.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Stat">Its stat.</param>
-/// <param name="Text">Its data; empty if that is not text.</param>
-internal sealed partial record Ephemeral(string Name, Stat Stat, string Text)
+/// <param name="Data">Its data, which it shares with the tree.</param>
+internal sealed partial record Ephemeral(string Name, Stat Stat, byte[] Data)
 {
     private const string ReleaseRequested = "__REVOKE__";
     private const int MaxName = 200;
+
+    /// <summary>Its data; empty if that is not text. Keeping all texts would take twice the tree's memory.</summary>
+    public string Text => DataText.TryText(Data) ?? "";
 
     public long Session => Stat.EphemeralOwner;
 
@@ -69,7 +72,7 @@ internal sealed partial record Ephemeral(string Name, Stat Stat, string Text)
                 continue;
             }
             if (!byParent.TryGetValue(parent, out var children)) byParent.Add(parent, children = []);
-            children.Add(new Ephemeral(name, found.Stat, DataText.TryText(found.Data ?? []) ?? ""));
+            children.Add(new Ephemeral(name, found.Stat, found.Data ?? []));
         }
         // In a queue with an unreadable node, a waiter could be mistaken for the holder.
         foreach (var parent in incomplete) byParent.Remove(parent);
