@@ -58,8 +58,11 @@ internal sealed class GroupClaim(ClaimContext context, JoinGroup request, IActor
             if (state.IsThere) reported.Reset();
             if (state.Failure is not { } failure) continue;
             if (ZabPresence.IsRefusal(failure)) ExceptionDispatchInfo.Throw(failure);
-            if (!RetryRules.IsTransient(failure) && reported.IsNew(failure))
-                log.Warning("Could not create the listing {0}; retrying: {1}", _path, failure.Message);
+            if (RetryRules.IsTransient(failure) || !reported.IsNew(failure)) continue;
+            var reason = failure is NodeExistsException
+                ? "The name is taken. An earlier session of this member frees it soon; otherwise choose another name."
+                : failure.Message;
+            log.Warning("Could not create the listing {0}; retrying: {1}", _path, reason);
         }
     }
 

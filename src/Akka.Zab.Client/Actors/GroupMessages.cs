@@ -9,7 +9,8 @@ namespace Akka.Zab.Client.Actors;
 /// </summary>
 /// <remarks>
 /// <para>
-/// The listing is a <see cref="Recipes.ZabPresence"/>, so it returns after an expiry or a deletion. While the name is
+/// The listing is a <see cref="Recipes.ZabPresence"/>, so it returns after an expiry or a deletion. Followers see it
+/// missing meanwhile, also briefly after an outage in which the client has replaced its session. While the name is
 /// taken, as by the previous run of a crashed process, the request waits. The member is not told when its listing is
 /// missing, so use <see cref="AcquireLock"/> for a name that two actors must never use at once.
 /// </para>
@@ -19,7 +20,7 @@ namespace Akka.Zab.Client.Actors;
 /// </para>
 /// </remarks>
 /// <param name="Path">A znode used only by this group; created if missing.</param>
-/// <param name="Name">The member's name: one component of a path.</param>
+/// <param name="Name">The member's name: one component of a path, other than <c>zab-keep</c>.</param>
 /// <param name="Member">A local actor. It leaves the group when it stops.</param>
 public sealed record JoinGroup(string Path, string Name, IActorRef Member)
 {

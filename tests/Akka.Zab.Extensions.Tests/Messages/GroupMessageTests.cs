@@ -78,6 +78,16 @@ public sealed class GroupMessageTests(OneServer server) : MessageTest(server), I
     }
 
     [Fact]
+    public async Task A_name_that_followers_would_not_show_is_refused()
+    {
+        var (zab, member) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
+
+        var failure = await member.AskAsync<Status.Failure>(zab, new JoinGroup("/machines", "zab-keep", member.Ref));
+
+        Assert.IsType<ArgumentException>(failure.Cause);
+    }
+
+    [Fact]
     public async Task Refused_data_leaves_the_listing_as_it_was()
     {
         var (zab, member) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
