@@ -31,9 +31,12 @@ internal sealed record SingletonNode(string Name, string Path, Address Self, Fun
     public string? FindObstacle(string? leader)
     {
         if (!HasJoined) return $"This node, {Self}, is no member of an Akka cluster yet. Check its seed nodes.";
-        if (leader is null) return "No node is a candidate. Check that one runs, and read its log.";
+        if (leader is null) return "No node is a candidate now. Check that one runs, and that its instance can start.";
         if (ManagerOf(leader)?.Address is not { } node)
-            return $"The leader \"{leader}\" is no candidate of this singleton. Give the singleton its own path.";
+        {
+            return $"The leader \"{leader}\" is no candidate of this singleton. If it does the same work, keep the "
+                + "path and stop that leader. Only unrelated work needs a path of its own.";
+        }
         if (node.Protocol != Self.Protocol) return $"The leader is {node}, and this node is {Self}. {NeedsRemoting}";
         return IsMember?.Invoke(node) == false
             ? $"The leader {node} is no member of this node's Akka cluster. Stop it, or let it join."

@@ -140,6 +140,16 @@ public sealed class SingletonProxyTests : SingletonActorTest
     }
 
     [Fact]
+    public void A_node_that_has_never_read_the_election_blames_its_servers()
+    {
+        Health();
+
+        EventFilter.Warning(contains: "no server has answered").ExpectOne(() => Advance(SingletonProxy.SilenceLimit));
+
+        Assert.True(Health().IsLocal);
+    }
+
+    [Fact]
     public void A_handover_is_healthy_and_a_long_silence_is_explained()
     {
         Assert.NotNull(Health().Problem);
