@@ -12,6 +12,11 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
     /// <summary>A longer pause separates two deletions by the same session.</summary>
     private static readonly TimeSpan _maxPause = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// The same, before a transaction that has deleted a whole subtree. Only a program's previous batch comes so soon.
+    /// </summary>
+    private static readonly TimeSpan _maxPauseBeforeBatch = TimeSpan.FromSeconds(2);
+
     /// <summary>How far before its start, and among how many changes, other deletes in the subtree are noted.</summary>
     private static readonly (TimeSpan Time, int Changes) _lookBack = (TimeSpan.FromMinutes(15), 100_000);
 
@@ -86,7 +91,8 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
             return null;
         }
         var (isOwn, isDelete) = (change.SessionId == Last.SessionId, change.Operation == HistoryOperation.Delete);
-        var isPastStart = LookedBack > 0 || pause > _maxPause || (isOwn && !isDelete);
+        var maxPause = Count > 1 && First.Zxid == Last.Zxid ? _maxPauseBeforeBatch : _maxPause;
+        var isPastStart = LookedBack > 0 || pause > maxPause || (isOwn && !isDelete);
         var next = this with
         {
             SawWrite = SawWrite || !change.IsDeletion,

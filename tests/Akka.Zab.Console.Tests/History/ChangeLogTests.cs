@@ -21,6 +21,20 @@ public class ChangeLogTests
         Assert.False(page.HasMore);
     }
 
+    [Theory]
+    [InlineData(1, "deleted /a +2")]
+    [InlineData(5, "deleted /a +1", "deleted /a/old +0")]
+    public async Task A_subtree_that_one_transaction_deleted_takes_in_only_a_batch_right_before_it(
+        int seconds, params string[] rows)
+    {
+        var page = await ReadAsync(new ChangeLog(new()), [
+            Change(9, Operation.Delete, "/a"), Change(9, Operation.Delete, "/a/keep"),
+            Change(8, Operation.Delete, "/a/old") with { Time = DateTimeOffset.UnixEpoch.AddSeconds(-seconds) },
+        ]);
+
+        Assert.Equal(rows, Lines(page));
+    }
+
     [Fact]
     public async Task A_deletion_stays_one_row_when_the_search_is_continued()
     {

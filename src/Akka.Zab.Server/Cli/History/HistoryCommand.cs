@@ -19,8 +19,8 @@ internal static class HistoryCommand
         commands then refuse the times in that hour. A step back before its first write counts as a correction.
 
         ZooKeeper's clients delete a subtree in many transactions. The suggested undo covers all of a session's
-        deletes there, unless another of its writes or a pause of 30 s separates them. A second suggestion includes
-        the deletes of the 15 minutes before.
+        deletes there, unless another of its writes or a pause of 30 s separates them. Before a last transaction
+        that deletes several znodes, 2 s do. A second suggestion includes the deletes of the 15 minutes before.
 
         JSON: changes, more, oldest, zone, any warning, and deletions with the point undoTo.
         """;
