@@ -15,8 +15,9 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     public static UndoPreview Of(UndoTarget target, UndoPlan plan)
     {
         var path = target.Path;
-        IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) =>
-            First(all, note => note.Path == path ? note.Message : $"{note.Path}: {note.Message}", rest);
+        // A note that follows the steps would seem to be about the last of them.
+        IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) => First(
+            all, note => note.Path == path && plan.Steps is [] ? note.Message : $"{note.Path}: {note.Message}", rest);
 
         if (plan.Conflicts.Count > 0) return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")]);
         if (plan.TransactionCount == 0)
@@ -42,8 +43,10 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     /// <summary>Names the time that the undo returns to, and the later writes that it affects.</summary>
     private static IEnumerable<string> Scope(UndoTarget target, UndoPlan plan)
     {
-        var what = plan.Steps.Count(step => ZnodePath.IsWithin(step.Path, target.Path)) > 1 ? "subtree" : "znode";
-        yield return $"Returns the {what} to how it was {target.When}.";
+        var isSubtree = plan.Steps.Any(step => step.Path != target.Path && ZnodePath.IsWithin(step.Path, target.Path));
+        var what = isSubtree ? "subtree" : "znode";
+        var exceptions = plan.Skipped.Count + plan.Warnings.Count > 0 ? ", except as noted below" : "";
+        yield return $"Returns the {what} to how it was {target.When}{exceptions}.";
         if (target.Options.LastValues) yield return "Znodes that were written during the deletion get their last data.";
         var losesWrites = plan.Steps.Any(step => step is { Actions: not UndoActions.AdvanceCounter, Current: { } now }
             && ZnodePath.IsWithin(step.Path, target.Path) && now.Stat.ModifiedZxid > target.Undone);

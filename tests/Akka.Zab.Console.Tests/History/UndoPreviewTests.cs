@@ -23,6 +23,20 @@ public class UndoPreviewTests
     }
 
     [Fact]
+    public void A_root_that_stays_is_named_beside_the_restored_descendants()
+    {
+        var preview = UndoPreview.Of(Target("/a"), new UndoPlan
+        {
+            Steps = [new UndoStep("/a/b", UndoActions.Create, null, null)],
+            Transactions = [new Multi([])],
+            Warnings = [new UndoNote("/a", UndoReason.CreatedSince, "It stays.")],
+        });
+
+        Assert.Equal("Returns the subtree to how it was at 14:00 UTC, except as noted below.", preview.Effects[0]);
+        Assert.Equal("/a: It stays.", preview.Effects[2]);
+    }
+
+    [Fact]
     public void A_refused_or_empty_plan_says_why()
     {
         var refused = UndoPreview.Of(

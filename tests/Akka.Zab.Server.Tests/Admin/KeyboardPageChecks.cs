@@ -122,10 +122,10 @@ internal sealed class KeyboardPageChecks(IPage page, ZabClient zab)
         Assert.NotNull(await zab.ExistsAsync("/app/a"));
     }
 
+    // Enter follows at once, before the server can have enabled the button.
     private async Task SubmitAsync(string field, string text)
     {
         await page.Locator(field).FillAsync(text);
-        await Expect(Dialog.Locator("button.main")).ToBeEnabledAsync();
         await PressAsync("Enter");
     }
 
