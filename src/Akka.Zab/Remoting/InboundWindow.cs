@@ -33,7 +33,7 @@ internal sealed class InboundWindow
         (_previous, _bytes) = (AwaitMarkerAsync(_bytes, reader), 0);
     }
 
-    /// <summary>Ends the connection's limits. Servers pace each other, and clients must not break their links.</summary>
+    /// <summary>Ends the limits. Servers pace each other, and clients must not break their links.</summary>
     public void Lift() => _account.Close();
 
     private async Task AwaitMarkerAsync(long bytes, IHandleEventListener reader)
