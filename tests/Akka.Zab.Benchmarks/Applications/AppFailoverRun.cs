@@ -52,23 +52,25 @@ internal sealed class AppFailoverRun(string work) : IDisposable
             await using var site = new FailoverSite(
                 network, folder, setup.HasServers ? hosts[..3] : [], hosts[3..], setup.Settings, ZabEnsemble.Measured);
             await AloneAsync(site.StartAsync);
-            // The order changes with the round, so that each fault meets both first and restarted nodes.
+            // The order changes with the round, so that the faults meet both first and restarted nodes. Isolation is
+            // last: when it heals, Akka's resolver can down a survivor for the isolated node's accusations.
             var (random, faults) = (new Random(round), FailoverTable.Faults);
-            foreach (var index in Enumerable.Range(round, faults.Count))
+            var rotated = Enumerable.Range(round, faults.Count).Select(index => faults[index % faults.Count]);
+            foreach (var fault in rotated.OrderBy(static fault => fault == NodeFault.Isolation))
             {
                 await site.UntilAsync("every node has a shard", site.Nodes, () => Task.FromResult(
                     !site.Nodes.Except(ActorKeys.Entities.Select(site.HostOf)).Any()));
                 // The delay varies the fault's phase against heartbeats and gossip.
                 await Task.Delay(TimeSpan.FromSeconds(1 + (3 * random.NextDouble())));
-                await MeasureAsync(site, setup, faults[index % faults.Count]);
+                await MeasureAsync(site, setup, fault);
             }
         }
         catch (Exception e) when (e is InvalidOperationException or TimeoutException)
         {
             Interlocked.Increment(ref _failedSites);
             await Console.Error.WriteLineAsync($"{setup.Name}, round {round}: {e.Message}");
-            await network.HealAllAsync();
         }
+        await network.HealAllAsync();
     }
 
     private async Task MeasureAsync(FailoverSite site, AppSetup setup, NodeFault fault)
@@ -81,7 +83,9 @@ internal sealed class AppFailoverRun(string work) : IDisposable
         var ended = NodeEvent.Now;
         if (fault == NodeFault.CleanStop) await Task.WhenAll(site[host].ExitAsync(), Task.Delay(_lateAnswers));
         else await site.KillAsync(host);
-        var events = await site.RecoverAsync([.. site.Nodes.Except([host])]);
+        var events = fault == NodeFault.Isolation
+            ? site.Events
+            : await site.RecoverAsync([.. site.Nodes.Except([host])]);
         var overlaps = Overlaps.Find(events).FindAll(overlap => overlap.New.Start > outage.Began);
         foreach (var subject in setup.Subjects)
         {
