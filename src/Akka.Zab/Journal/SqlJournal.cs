@@ -47,6 +47,7 @@ internal sealed class SqlJournal : SqlWriteJournal
     protected override void PostStop()
     {
         stopped.Cancel();
+        appender?.CloseConnections();
         base.PostStop();
     }
 

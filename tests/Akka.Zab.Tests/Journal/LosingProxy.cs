@@ -4,7 +4,8 @@ using System.Net.Sockets;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>
-/// A proxy for the test's PostgreSQL server. On request it forwards the next INSERT, and drops the reply.
+/// A proxy for the test's PostgreSQL server. On request it forwards the next statement about the journal of server 1,
+/// and drops the reply. A prepared statement has no text, so it is recognized by that parameter.
 /// </summary>
 internal sealed class LosingProxy : IDisposable
 {
@@ -54,7 +55,7 @@ internal sealed class LosingProxy : IDisposable
         var openedIn = Volatile.Read(ref generation);
         var answers = PumpAsync(far, near, IsSilent, _ => false);
         var requests = PumpAsync(
-            near, far, IsSilent, bytes => bytes.IndexOf("INSERT"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
+            near, far, IsSilent, bytes => bytes.IndexOf("zab-1"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
         await Task.WhenAny(answers, requests);
         if (IsSilent())
             await Task.WhenAll(answers, requests);
