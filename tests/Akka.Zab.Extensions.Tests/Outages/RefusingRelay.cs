@@ -52,7 +52,7 @@ internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRel
             }
             refusedXids.Add(xid);
             // A sync takes the place of a write, so that the error arrives in order and nothing changes.
-            return operation is OpCode.Create or OpCode.Create2 or OpCode.Delete
+            return operation is OpCode.Create or OpCode.Create2 or OpCode.Delete or OpCode.Multi
                 ? Frame.Request(xid, (int)OpCode.Sync).String("/").Bytes
                 : frame;
         }

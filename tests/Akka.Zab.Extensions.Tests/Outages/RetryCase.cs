@@ -155,7 +155,7 @@ internal sealed class RetryCase(OneServer server, RefusingRelay relay, string ch
 
     private async Task ReleaseAsync(Hold hold)
     {
-        relay.Refuse(OpCode.Delete);
+        relay.Refuse(OpCode.Delete, OpCode.Multi);
         await hold.DisposeAsync();
         await using var other = await ZabClient.ConnectAsync(server.Address + chroot);
         await other.WatchDataAsync(hold.Path).FirstAsync(static znode => !znode.Exists);
