@@ -95,8 +95,9 @@ public class RegistrationTests : ClientTestKit
             {
                 foreach (var request in requests.Requests)
                 {
-                    if (request.Operation is SetData { Data: { } data }) _told.Add(Encoding.UTF8.GetString(data));
-                    if (request.Operation is SetData && !answersSets) break;
+                    var operation = request.Operation is Multi multi ? multi.Operations[^1] : request.Operation;
+                    if (operation is SetData { Data: { } data }) _told.Add(Encoding.UTF8.GetString(data));
+                    if (operation is SetData && !answersSets) break;
                     Answer([request], Reply(request.Operation));
                 }
             }
@@ -109,6 +110,7 @@ public class RegistrationTests : ClientTestKit
         Create create => new CreatedReply(create.Path, default(Stat) with { CreatedZxid = 5 }),
         Exists or SetData => new StatReply(default(Stat) with { CreatedZxid = 5 }),
         GetData => new DataReply([], default(Stat) with { CreatedZxid = 5 }),
+        Multi multi => new MultiReply([.. multi.Operations.Select(Reply)]),
         Sync sync => new SyncReply(sync.Path),
         _ => DoneReply.Instance,
     };
