@@ -54,6 +54,8 @@ public class PresenceTests : ClientTestKit
         var ending = presence.DisposeAsync().AsTask();
         await told.Task;
         Answer(creating, new CreatedReply("/w", new Stat { CreatedZxid = 7 }));
+        // Apache ZooKeeper cannot check the creating zxid in the transaction.
+        Answer(Receive(1), new ErrorReply(ZabError.Unimplemented));
         var looking = Receive(2);
         Assert.IsType<Sync>(looking[0].Operation);
         Answer(looking, new SyncReply("/"), new StatReply(new Stat { CreatedZxid = 7 }));

@@ -52,10 +52,9 @@ public sealed class SharedCreateTests : ClientTestKit
 
         next ??= CreateAsync(zab, 2);
         Answer(inFlight, Created);
-        Answer(Receive(2), new SyncReply("/"), new StatReply(Created.Stat));
         var deleting = Receive(1);
-        Assert.IsType<Delete>(deleting[0].Operation);
-        Answer(deleting, DoneReply.Instance);
+        Assert.Equal(new Multi([new CheckAccess("/n", Permissions.Read, 7), new Delete("/n")]), deleting[0].Operation);
+        Answer(deleting, new MultiReply([DoneReply.Instance, DoneReply.Instance]));
         AnswerCreateOf(2, Created);
 
         Assert.Equal(7, await next);
