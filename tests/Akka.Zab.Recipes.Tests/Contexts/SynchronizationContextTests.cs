@@ -42,8 +42,9 @@ public sealed class SynchronizationContextTests(Ensembles ensembles) : TestsOfEn
             where type.IsAssignableTo(typeof(IAsyncStateMachine))
             from field in type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
             let awaiter = field.FieldType.IsGenericType ? field.FieldType.GetGenericTypeDefinition() : field.FieldType
-            // The port's accept loop runs on the pool, and yields to its global queue.
-            where capturing.Contains(awaiter) && type.DeclaringType?.Name != "ClientListener"
+            // The port's accept loop and the transport's receive loop yield to the pool's global queue.
+            where capturing.Contains(awaiter)
+                && type.DeclaringType?.Name is not ("ClientListener" or "SocketAssociation")
             select type.FullName);
         // .NET's operators for async streams capture the context.
         Assert.DoesNotContain(

@@ -29,7 +29,7 @@ public sealed class DependencyRangeTests : IDisposable
         Assert.Superset(
             new HashSet<(string, string)>
             {
-                ("Akka.Zab.Runtime", "Akka"), ("Akka.Zab.Client", "Akka.Zab.Runtime"), ("Akka.Zab.Extensions", "Akka.Zab.Client"),
+                ("Akka.Zab.Client", "Akka"), ("Akka.Zab.Extensions", "Akka.Zab.Client"),
                 ("Akka.Zab", "Akka.Zab.Client"), ("Akka.Zab", "Akka.Persistence.Sql"), ("Akka.Zab.Hosting", "Akka.Zab"),
                 ("Akka.Zab.Hosting", "Akka.Hosting"), ("Akka.Zab.ZooKeeper", "Akka.Zab"),
                 ("Akka.Zab.Hosting", "Akka.Zab.Client.Hosting"), ("Akka.Zab.Client.Hosting", "Akka.Zab.Client"),

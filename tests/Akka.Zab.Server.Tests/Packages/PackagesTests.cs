@@ -1,7 +1,10 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Xml.Linq;
 using Akka.Zab.Server.Tests.Manual;
+using Mono.Cecil;
+using Mono.Cecil.Rocks;
 
 namespace Akka.Zab.Server.Tests.Packages;
 
@@ -16,7 +19,7 @@ public sealed class PackagesTests : IDisposable
 
     private static readonly string[] _packages =
     [
-        "Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.ZooKeeper",
+        "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.ZooKeeper",
         "Akka.Zab.Client.Hosting", "Akka.Zab.TestKit", "Akka.Zab.Server",
     ];
 
@@ -57,6 +60,7 @@ public sealed class PackagesTests : IDisposable
             Directory.GetFiles(Source),
             file => Assert.EndsWith($".{ProgramVersion.Own}", Path.GetFileNameWithoutExtension(file)));
         if (Path.Exists(Path.Combine(Repository.Folder, ".git"))) Assert.All(_packages, AssertNamesItsCommit);
+        AssertDocumentsOnlyPublicMembers();
 
         var tools = Path.Combine(_folder, "tools");
         await DotNet.RunAsync(
@@ -127,6 +131,31 @@ public sealed class PackagesTests : IDisposable
         using var package = ZipFile.OpenRead(Path.Combine(Source, $"{id}.{ProgramVersion.Own}.nupkg"));
         using var manifest = new StreamReader(package.GetEntry($"{id}.nuspec")!.Open());
         Assert.Matches(@" commit=""[\da-f]{40}""", manifest.ReadToEnd());
+    }
+
+    private void AssertDocumentsOnlyPublicMembers()
+    {
+        using var package = ZipFile.OpenRead(Path.Combine(Source, $"Akka.Zab.Client.{ProgramVersion.Own}.nupkg"));
+        var client = typeof(Client.ZabClient).Assembly;
+        using var module = ModuleDefinition.ReadModule(client.Location);
+        var visible =
+            from type in module.GetTypes()
+            where client.GetType(type.FullName.Replace('/', '+'))?.IsVisible == true
+            from member in type.Methods.Where(IsVisible)
+                .Concat<IMemberDefinition>(type.Properties.Where(property => IsVisible(property.GetMethod)))
+                .Concat(type.Events.Where(one => IsVisible(one.AddMethod)))
+                .Concat(type.Fields.Where(field => field.IsPublic)).Append(type)
+            select DocCommentId.GetDocCommentId(member);
+        var all = IdsIn(File.OpenRead(Path.ChangeExtension(client.Location, "xml")));
+
+        Assert.Equal(all.Intersect(visible), IdsIn(package.Entries.Single(e => e.Name == "Akka.Zab.Client.xml").Open()));
+
+        static bool IsVisible(MethodDefinition method) => method.IsPublic || method.IsFamily;
+
+        static List<string> IdsIn(Stream xml)
+        {
+            using (xml) return [.. XDocument.Load(xml).Descendants("member").Select(one => one.FirstAttribute!.Value)];
+        }
     }
 
     /// <summary>Compares the notices with the packages from which the runtime loads files.</summary>

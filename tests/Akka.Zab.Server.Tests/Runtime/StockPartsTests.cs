@@ -115,7 +115,7 @@ public sealed class StockPartsTests
         ? parent.Children.SelectMany(Descendants).Prepend(cell)
         : [];
 
-    /// <summary>The types of Akka.Zab.Runtime that are on the stack when a dispatcher runs something.</summary>
+    /// <summary>The types of the client assembly that are on the stack when a dispatcher runs something.</summary>
     private static Task<Type[]> OurExecutorsAsync(MessageDispatcher dispatcher)
     {
         var found = new TaskCompletionSource<Type[]>(TaskCreationOptions.RunContinuationsAsynchronously);

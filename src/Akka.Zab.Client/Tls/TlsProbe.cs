@@ -42,7 +42,7 @@ internal sealed class TlsProbe(TransportSettings settings, TlsSettings tls)
             var addresses = await Sockets.ResolveAsync(server.Host, settings, cancellationToken).ConfigureAwait(false);
             var socket = await Sockets.ConnectAsync([addresses[0]], server.Port ?? 0, settings, cancellationToken)
                 .ConfigureAwait(false);
-            await using var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            using var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
             await stream.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
