@@ -41,6 +41,20 @@ public sealed class FullDiskTests : IDisposable
         Assert.Equal(0, await zab.ExitAsync());
     }
 
+    [ToolFact("/dev/full")]
+    public async Task A_development_ensemble_whose_output_has_no_room_serves()
+    {
+        var port = FreePorts.One();
+        await using var dev = ZabProcess.StartWithOutput(
+            "/dev/full", "dev", "--servers", "1", "--data", _folder, "--client-port", $"{port}",
+            "--akka-port", $"{FreePorts.One()}", "--http-port", "0");
+        using var client = new RawClient([port]);
+
+        Assert.Equal(0, (await client.CreateAsync("/a", []))!.Error);
+        dev.Terminate();
+        Assert.Equal(0, await dev.ExitAsync());
+    }
+
     [ToolFact("/bin/bash")]
     public async Task A_server_whose_disk_is_full_stops_with_a_sentence_and_has_every_acknowledged_write_afterwards()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Archive;
@@ -34,6 +35,15 @@ internal static partial class OutputFile
         // A truncation or a power failure leaves zeros in a log, but no other of these control characters.
         Verify(path, "a log", mayBeUnreadable: true, isOwnKind: static head =>
             !head.AsSpan().ContainsAnyInRange<byte>(1, 6) && !IsExport(head) && !KeysOrSettings().IsMatch(Text(head)));
+    }
+
+    /// <summary>Returns what a path or its link leads to; null for a regular file, or if there is nothing.</summary>
+    public static string? SpecialKind(string path)
+    {
+        const int S_IFMT = 0xF000, S_IFIFO = 0x1000, S_IFREG = 0x8000, S_IFSOCK = 0xC000;
+        var status = new int[64];
+        if (OperatingSystem.IsWindows() || Stat(Encoding.UTF8.GetBytes(path + '\0'), status) != 0) return null;
+        return (status[1] & S_IFMT) switch { S_IFREG => null, S_IFIFO => "pipe", S_IFSOCK => "socket", _ => "device" };
     }
 
     private static void Verify(string path, string kind, Func<byte[], bool> isOwnKind, bool mayBeUnreadable = false)
@@ -83,6 +93,10 @@ internal static partial class OutputFile
         using var reader = new StreamReader(new MemoryStream(head), Encoding.UTF8);
         return reader.ReadToEnd();
     }
+
+    // .NET exposes no file type. Unlike libc's stat, its own wrapper has the mode as the second field on every system.
+    [DllImport("libSystem.Native", EntryPoint = "SystemNative_Stat")]
+    private static extern int Stat(byte[] path, [Out] int[] status);
 
     [GeneratedRegex($$"""^\s*\{[^{\[]*"format"\s*:\s*"{{ExportFormat.Name}}"\s*[,}]""")]
     private static partial Regex ExportStart();

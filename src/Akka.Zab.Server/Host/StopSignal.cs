@@ -85,7 +85,7 @@ internal sealed class StopSignal : IDisposable
 
     private static void End()
     {
-        ServerLog.WriteLast("The shutdown timed out; exiting without completing it.");
+        ServerLog.WriteLast(static log => log.Warn("The shutdown timed out; exiting without completing it."));
         Environment.Exit(ExitCode.Ok);
     }
 }

@@ -17,7 +17,7 @@ public sealed class FixtureSettingsTests : IDisposable
     [
         new("*", "*.server-id *.members *.seed-nodes *.host *.hostname *.port *.data-dir",
             "Each server has its own addresses and folder."),
-        new("*", "akka.log* akka.stdout-loglevel", "Tests print less."),
+        new("*", "akka.log* akka.stdout-log*", "Tests print less."),
         new("*", "*.init-limit *.sync-limit", "These are times, in ticks."),
         new("OneServer InMemoryEnsemble", "akka.scheduler.implementation akka.coordinated-shutdown.run-by-*",
             "The TestKit uses the program's scheduler, and stops servers as a crash does."),

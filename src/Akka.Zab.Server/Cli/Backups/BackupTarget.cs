@@ -1,5 +1,4 @@
-using System.Runtime.InteropServices;
-using System.Text;
+using Akka.Zab.Server.Host;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Backups;
@@ -25,7 +24,7 @@ internal sealed class BackupTarget : IDisposable
             throw new RefusedException($"{path} is a loop of symbolic links. Give the path of a regular file.");
         if (Path.GetDirectoryName(file.FullName) == "/dev" || Path.GetDirectoryName(_path) == "/dev")
             throw new RefusedException($"{path} is a device. Give the path of a regular file.");
-        if (SpecialKind(file.FullName) is { } kind)
+        if (OutputFile.SpecialKind(file.FullName) is { } kind)
             throw new RefusedException($"{path} is a {kind}. Give the path of a regular file.");
         var folder = Path.GetDirectoryName(_path)!;
         if (!Directory.Exists(folder)) throw new RefusedException($"The folder {folder} does not exist. Create it first.");
@@ -96,17 +95,4 @@ internal sealed class BackupTarget : IDisposable
         Temporary.Dispose();
         File.Delete(Temporary.Name);
     }
-
-    /// <summary>Returns what a path or its link leads to; null for a regular file, or if there is nothing.</summary>
-    private static string? SpecialKind(string path)
-    {
-        const int S_IFMT = 0xF000, S_IFIFO = 0x1000, S_IFREG = 0x8000, S_IFSOCK = 0xC000;
-        var status = new int[64];
-        if (OperatingSystem.IsWindows() || Stat(Encoding.UTF8.GetBytes(path + '\0'), status) != 0) return null;
-        return (status[1] & S_IFMT) switch { S_IFREG => null, S_IFIFO => "pipe", S_IFSOCK => "socket", _ => "device" };
-    }
-
-    // .NET exposes no file type. Unlike libc's stat, its own wrapper has the mode as the second field on every system.
-    [DllImport("libSystem.Native", EntryPoint = "SystemNative_Stat")]
-    private static extern int Stat(byte[] path, [Out] int[] status);
 }

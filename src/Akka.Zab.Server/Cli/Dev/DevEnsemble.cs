@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Host;
-using Spectre.Console;
+using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Cli.Dev;
 
@@ -87,7 +87,7 @@ internal sealed class DevEnsemble(DevOptions options)
             Say($"console at {first}/");
         }
         foreach (var server in taken)
-            Say($"warning: port {server.HttpPort} is in use, so server {server.Id} has no HTTP port; "
+            ServerLog.Own.Warn($"port {server.HttpPort} is in use, so server {server.Id} has no HTTP port; "
                 + "choose others with --http-port");
     }
 
@@ -170,11 +170,11 @@ internal sealed class DevEnsemble(DevOptions options)
                     $"Server {server.Id} did not start; its log is {options.Folder(server.Id)}/server.log.");
             if (!options.Restart)
             {
-                Say($"server {server.Id} exited with code {exitCode}");
+                ServerLog.Own.Warn($"server {server.Id} exited with code {exitCode}");
                 return;
             }
             pause = DateTime.UtcNow - server.StartedAt > _stableUptime ? _shortInterval : pause;
-            Say($"server {server.Id} exited with code {exitCode}; restarting it");
+            ServerLog.Own.Warn($"server {server.Id} exited with code {exitCode}; restarting it");
             await Task.Delay(pause, stop);
             pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 4, _longestPause.Ticks));
             server.Start();
@@ -211,11 +211,11 @@ internal sealed class DevEnsemble(DevOptions options)
             if (!_ready && settled)
             {
                 _ready = true;
-                Console.WriteLine($"ready: {string.Join(',', options.Ids.Select(options.ClientAddress))}");
+                ServerLog.Own.Info($"ready: {string.Join(',', options.Ids.Select(options.ClientAddress))}");
             }
             await Task.Delay(settled ? _steadyInterval : _shortInterval, stop);
         }
     }
 
-    private static void Say(string line) => AnsiConsole.MarkupLineInterpolated($"[grey]zab:[/] {line}");
+    private static void Say(string line) => ServerLog.Own.Info($"zab: {line}");
 }

@@ -1,0 +1,96 @@
+using System.Text;
+using NLog.Layouts;
+using NLog.Targets;
+
+namespace Akka.Zab.Server.Host.Logs;
+
+/// <summary>Configures NLog's target for each place that a log can go to.</summary>
+internal static class LogTargets
+{
+    /// <summary>Writes to <see cref="Console.Out"/>. On a terminal, warnings and errors have colours.</summary>
+    public static Target ForConsole(bool isJson) => isJson || Console.IsOutputRedirected
+        ? new ConsoleTarget { Layout = OutputLayout(isJson) }
+        : new ColoredConsoleTarget
+        {
+            Layout = OutputLayout(isJson),
+            UseDefaultRowHighlightingRules = false,
+            RowHighlightingRules =
+            {
+                new() { Condition = "level == LogLevel.Warn", ForegroundColor = ConsoleOutputColor.Yellow },
+                new() { Condition = "level == LogLevel.Error", ForegroundColor = ConsoleOutputColor.Red },
+            },
+        };
+
+    /// <summary>Redirected output is UTF-8 in every locale, and gets each entry in one write.</summary>
+    public static Target ForStandardOutput(bool isJson) => Console.IsOutputRedirected
+        ? ForStream(Console.OpenStandardOutput(), OutputLayout(isJson))
+        : ForConsole(isJson);
+
+    /// <exception cref="RefusedException">The file cannot be written, or is another kind of file.</exception>
+    public static Target ForFile(string file, LogSettings settings, string dataFolder, string settingsFile)
+    {
+        var path = Path.GetFullPath(file);
+        var stream = OpenFile(path, dataFolder, settingsFile);
+        if (!stream.CanSeek || !CanRotate(path)) return ForStream(stream, LogFormat.Of(settings.IsJson));
+        stream.Dispose();
+        return new FileTarget
+        {
+            Layout = LogFormat.Of(settings.IsJson),
+            FileName = Layout.FromLiteral(path),
+            // A data folder that was moved or deleted must not come back.
+            CreateDirs = false,
+            // NLog would remove each # from a literal.
+            ArchiveFileName = Layout.FromMethod(_ => path),
+            // NLog deletes the files that match. Its own pattern would match another server's log, such as zab_2.log.
+            ArchiveSuffixFormat = ".rotated-{0:00}",
+            // Without rotated files, NLog would delete the log at each start, and with it the reason for a crash.
+            MaxArchiveFiles = Math.Max(settings.Keep, 1),
+            ArchiveAboveSize = settings.Keep > 0 ? settings.MaxFileBytes : settings.MaxFileBytes / 2,
+        };
+    }
+
+    private static Layout OutputLayout(bool isJson)
+    {
+        var layout = LogFormat.Of(isJson);
+        return SystemdJournal.HasOutput
+            ? Layout.FromMethod(entry => SystemdJournal.WithPriority(entry.Level, layout.Render(entry)))
+            : layout;
+    }
+
+    private static MethodCallTarget ForStream(Stream stream, Layout layout) =>
+        new("stream", (entry, _) => stream.Write(Encoding.UTF8.GetBytes(layout.Render(entry) + Environment.NewLine)));
+
+    /// <summary>NLog hides its errors, so a file that cannot be written is refused here.</summary>
+    private static FileStream OpenFile(string path, string dataFolder, string settingsFile)
+    {
+        try
+        {
+            OutputFile.VerifyLog(path, settingsFile);
+            // A log in the data folder is opened first, and must not create that folder with the default mode.
+            var inside = Path.TrimEndingDirectorySeparator(dataFolder) + Path.DirectorySeparatorChar;
+            if (path.StartsWith(inside, StringComparison.Ordinal)) OwnerOnly.CreateFolder(dataFolder);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            return new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusedException($"The log {path} cannot be written: {e.Message}");
+        }
+    }
+
+    /// <summary>NLog would rename a device, and pause at each entry while a rename is forbidden.</summary>
+    private static bool CanRotate(string path)
+    {
+        if (OutputFile.SpecialKind(path) is not null) return false;
+        try
+        {
+            File.Create($"{path}.{Path.GetRandomFileName()}", 0, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A full disk may have room later.
+            return e is IOException;
+        }
+    }
+}

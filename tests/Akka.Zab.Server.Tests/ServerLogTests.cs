@@ -1,0 +1,117 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Akka.Event;
+using Akka.Zab.Server.Host.Logs;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests;
+
+public sealed class ServerLogTests : IDisposable
+{
+    private const string Forged = "{0} ${level} \"é\"\n[ERROR] b";
+
+    private readonly FolderOfFiles _files = new();
+
+    private string Log => _files.PathOf("#${level}/zab.log");
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public void A_JSON_entry_is_one_line_with_the_documented_fields()
+    {
+        var line = new Warning(new InvalidOperationException("why"), "akka://zab/user", typeof(string), "\ud800");
+
+        Write(log => log.Info($"warning: {Forged}"), isJson: true);
+        Write(log => log.Write(line), isJson: true);
+
+        var entries = File.ReadLines(Log).Select(static text => JsonNode.Parse(text)!.AsObject()).ToArray();
+        Assert.Equal(["time", "level", "message"], entries[0].Select(static field => field.Key));
+        Assert.Equal(("info", $"warning: {Forged}"), ($"{entries[0]["level"]}", $"{entries[0]["message"]}"));
+        Assert.Equal(
+            [
+                $"time={line.Timestamp.ToString("O")[..23]}Z", "level=warning", "source=akka://zab/user",
+                "message=\ufffd", "error=System.InvalidOperationException: why",
+            ],
+            entries[1].Select(static field => $"{field.Key}={field.Value}"));
+    }
+
+    [Fact]
+    public void Only_the_first_line_of_a_text_entry_is_not_indented()
+    {
+        Write(log => log.Error(Forged, new IOException("why")));
+
+        Assert.Equal(
+            ["error: {0} ${level} \"é\"", "  [ERROR] b", "  Cause: System.IO.IOException: why"], File.ReadLines(Log));
+    }
+
+    [Fact]
+    public void A_wrong_format_string_does_not_fail_the_logger() => Assert.Null(Record.Exception(static () =>
+        new AkkaLogger().Tell(new Info("source", typeof(string), FormattableStringFactory.Create("{1}")), null)));
+
+    [Theory]
+    [InlineData(2, "zab.log=g zab.rotated-01.log=cd zab.rotated-02.log=ef")]
+    [InlineData(0, "zab.log=g zab.rotated-00.log=f")]
+    public void Rotation_continues_after_restarts_and_spares_other_files(int keep, string expected)
+    {
+        string[] others = [_files.Write("#${level}/zab.log.1", "other"), _files.Write("#${level}/zab_1.log", "other")];
+
+        foreach (var letter in "abcdefg") Write(log => log.Info(new string(letter, 60)), keep: keep, maxBytes: 100);
+
+        var logs = Directory.GetFiles(Path.GetDirectoryName(Log)!).Except(others).Order(StringComparer.Ordinal);
+        Assert.Equal(expected, string.Join(' ', logs.Select(static file =>
+            $"{Path.GetFileName(file)}={string.Concat(File.ReadLines(file).Select(static line => line[0]))}")));
+        Assert.All(others, static file => Assert.Equal("other", File.ReadAllText(file)));
+    }
+
+    [ToolFact("/dev/null")]
+    [Trait("Tier", "System")]
+    public void A_device_is_not_rotated()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Log)!);
+        File.CreateSymbolicLink(Log, "/dev/null");
+
+        Write(static log => Array.ForEach(["one", "two", "three"], log.Info), maxBytes: 2);
+
+        Assert.Equal([Log], Directory.GetFiles(Path.GetDirectoryName(Log)!));
+    }
+
+    /// <summary>A connection to the test stands in for the journal's socket.</summary>
+    [Theory]
+    [Trait("Tier", "System")]
+    [InlineData("--set akka.zab.tick-time=never", "^<3>zab: .*tick-time")]
+    [InlineData("", "^<4>warning: .*This server waits")]
+    [InlineData("--set akka.zab.log.format=json", "^<4>.*\"level\":\"warning\".*This server waits")]
+    [InlineData("--log /dev/stdout | cat", "^warning: .*This server waits")]
+    public async Task A_server_that_cannot_start_says_so_above_INFO_in_the_journal(string options, string expected)
+    {
+        using var journal = new TcpListener(IPAddress.Loopback, 0);
+        journal.Start();
+        var config = _files.Write("zab.conf", $$"""
+            akka.zab.client-port { host = "127.0.0.1", port = 0 }
+            akka.zab.journal.provider-name = "PostgreSQL.15"
+            akka.zab.journal.connection-string = "Host=127.0.0.1;Port={{FreePorts.One()}};Username=zab"
+            """);
+        await using var zab = ZabProcess.StartScript("", $"""
+            exec >/dev/tcp/127.0.0.1/{((IPEndPoint)journal.LocalEndpoint).Port} 2>&1
+            export JOURNAL_STREAM=0:$(stat -Lc %i /proc/$$/fd/1)
+            $ZAB server --config {config} --data {_files.PathOf("data")} --until-input-ends {options}
+            """);
+        using var timeout = new CancellationTokenSource(Hang.Limit);
+        using var connection = await journal.AcceptTcpClientAsync(timeout.Token);
+        using var lines = new StreamReader(connection.GetStream());
+
+        var line = await lines.ReadLineAsync(timeout.Token);
+        if (line!.Contains(ProgramVersion.Own)) line = await lines.ReadLineAsync(timeout.Token);
+
+        Assert.Matches(expected, line);
+    }
+
+    private void Write(Action<ServerLog> write, bool isJson = false, int keep = 9, int maxBytes = 1 << 20)
+    {
+        var settings = new LogSettings(default, default, false, isJson, Log, maxBytes, keep);
+        using var target = LogTargets.ForFile(Log, settings, _files.PathOf("data"), _files.PathOf("zab.conf"));
+        write(new ServerLog(target));
+    }
+}
