@@ -13,6 +13,5 @@ internal static class ProbeSettings
 
     public static PeerSettings Peer { get; } = ZabSettings.Read(Config).Peer;
 
-    /// <summary>Returns a new instance, because its write budget has state.</summary>
-    public static SessionSettings Sessions() => ZabSettings.Read(Config).Sessions;
+    public static SessionSettings Sessions { get; } = ZabSettings.Read(Config).Sessions;
 }

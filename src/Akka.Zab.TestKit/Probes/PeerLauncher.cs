@@ -53,6 +53,8 @@ internal sealed class PeerLauncher(ActorSystem system)
             Sessions = sessions,
             Settings = Settings,
             Secrets = new ServerSecrets(Secret),
+            IsOnlyWriter = static () => true,
+            FindMissingDatabase = static () => null,
             Random = linkIds,
             Time = Time.Clock,
         }));

@@ -34,8 +34,9 @@ internal sealed record PortSettings(
 
     /// <summary>Of a member's settings.</summary>
     /// <param name="settings">The member's.</param>
+    /// <param name="outputs">The member's budget of waiting output.</param>
     /// <param name="tls">If there is a port with TLS.</param>
-    public static PortSettings Of(ZabSettings settings, TlsOptions? tls = null) => new(
+    public static PortSettings Of(ZabSettings settings, OutputBudget outputs, TlsOptions? tls) => new(
         settings.ClientHost,
         settings.ClientPort,
         settings.MaxConnectionsPerAddress,
@@ -45,7 +46,7 @@ internal sealed record PortSettings(
             MaxReply: settings.MaxReplyBytes,
             MaxRequests: settings.Sessions.MaxOutstandingRequests,
             MaxRequestBytes: Math.Max(8 << 20, settings.MaxRequestBytes))
-        { ReplyBuffer = settings.Memory.ReplyBuffer, Outputs = settings.Sessions.Outputs },
+        { ReplyBuffer = settings.Memory.ReplyBuffer, Outputs = outputs },
         settings.MaxConnections,
         settings.MaxOutstandingBytes)
     {

@@ -4,13 +4,13 @@ using Akka.Zab.Client.Remoting;
 namespace Akka.Zab.Archive;
 
 /// <summary>What an archive's writer reports in the log and to the metrics. Thread-safe.</summary>
-internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, string> log)
+internal sealed class ArchiveHealth(ArchiveSettings settings, TimeProvider time, Action<LogLevel, string> log)
 {
     /// <summary>How long one file operation may take before it counts as a failure.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
     private readonly LimitedLog conditions =
-        new((level, _, line) => log(level, line), settings.Time) { FirstInterval = TimeSpan.FromHours(1) };
+        new((level, _, line) => log(level, line), time) { FirstInterval = TimeSpan.FromHours(1) };
 
     private long failures, evictions;
     private volatile BaseSchedule? newest;
@@ -30,7 +30,7 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     public DateTimeOffset? Oldest => contents.Oldest;
 
     /// <summary>When the newest base was taken, by the present clock; null if there is none.</summary>
-    public DateTimeOffset? Newest => settings.Time.GetUtcNow() - newest?.Age(settings.Time);
+    public DateTimeOffset? Newest => time.GetUtcNow() - newest?.Age(time);
 
     /// <summary>How often files were deleted early, to leave room for the journal.</summary>
     public long Evictions => Interlocked.Read(ref evictions);
@@ -78,7 +78,7 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     public void Grew(long bytes) => contents = contents with { Bytes = contents.Bytes + bytes };
 
     /// <summary>Reports a failure for every <see cref="StallTimeout"/> until the timer is restarted or disposed.</summary>
-    public ITimer WatchForStall() => settings.Time.CreateTimer(
+    public ITimer WatchForStall() => time.CreateTimer(
         _ => Failed($"The disk has not responded for {StallTimeout.TotalSeconds:0} seconds."), null, StallTimeout, StallTimeout);
 
     private sealed record Contents(long Bytes, DateTimeOffset? Oldest);

@@ -1,9 +1,9 @@
 namespace Akka.Zab.Archive;
 
 /// <summary>Deletes the oldest bases of an archive, each with the segments up to the next base.</summary>
-internal sealed class ArchiveRetention(ArchiveSettings settings)
+internal sealed class ArchiveRetention(ArchiveSettings settings, TimeProvider time)
 {
-    private readonly BaseAges ages = new(settings.Folder, settings.Time);
+    private readonly BaseAges ages = new(settings.Folder, time);
 
     /// <summary>Deletes files of a run, and its folder if no base or segment remains.</summary>
     public static void Delete(IEnumerable<ArchiveFile> files, string folder)

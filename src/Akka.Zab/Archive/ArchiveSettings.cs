@@ -37,14 +37,6 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
 
     public long SegmentBytes => Math.Min(MaxSegmentBytes, MaxBytes / 8);
 
-    public TimeProvider Time { get; init; } = TimeProvider.System;
-
-    /// <summary>Returns the free bytes on the disk of a folder.</summary>
-    public Func<string, long> FreeBytes { get; init; } = static folder => DiskSpace.Of(folder)?.Free ?? long.MaxValue;
-
-    /// <summary>Tells whether the backups are on the disk of the data folder.</summary>
-    public Func<bool> SharesDisk { get; init; } = static () => false;
-
     /// <summary>The size to which the journal grows between snapshots.</summary>
     public long JournalBytes { get; init; }
 

@@ -13,6 +13,12 @@ internal sealed class ArchiveSpace(ArchiveSettings settings)
     private long treeBytes;
     private volatile bool isShared = !settings.IsBackup;
 
+    /// <summary>Returns the free bytes on the archive's disk.</summary>
+    public required Func<long> FreeBytes { get; init; }
+
+    /// <summary>Returns true if the backups are on the disk of the data folder.</summary>
+    public required Func<bool> SharesDisk { get; init; }
+
     /// <summary>The size of the current tree, which bounds that of a snapshot.</summary>
     public long TreeBytes
     {
@@ -21,7 +27,7 @@ internal sealed class ArchiveSpace(ArchiveSettings settings)
     }
 
     /// <summary>Finds out again whether the archive is on the journal's disk, since mounts change.</summary>
-    public void Locate() => isShared = !settings.IsBackup || settings.SharesDisk();
+    public void Locate() => isShared = !settings.IsBackup || SharesDisk();
 
     /// <summary>
     /// Returns the size limit. Of the room that is free without it, the history takes at most a quarter. Backups on
@@ -30,7 +36,7 @@ internal sealed class ArchiveSpace(ArchiveSettings settings)
     /// <param name="ownBytes">The archive's present size.</param>
     public long Limit(long ownBytes)
     {
-        var free = isShared ? settings.FreeBytes(settings.Folder) : long.MaxValue;
+        var free = isShared ? FreeBytes() : long.MaxValue;
         if (free == long.MaxValue)
             return settings.MaxBytes;
         var room = free + ownBytes;
@@ -40,7 +46,7 @@ internal sealed class ArchiveSpace(ArchiveSettings settings)
     }
 
     /// <summary>True if so many bytes may be written.</summary>
-    public bool Has(long bytes) => settings.FreeBytes(settings.Folder) >= Reserve(bytes);
+    public bool Has(long bytes) => FreeBytes() >= Reserve(bytes);
 
     /// <exception cref="IOException">The bytes may not be written.</exception>
     public void Require(long bytes = 0)

@@ -24,19 +24,20 @@ internal sealed record BaseSchedule(ArchiveFile Last, TimeSpan Took, long Timest
     public TimeSpan Age(TimeProvider time) => AgeThen + time.GetElapsedTime(Timestamp);
 
     /// <summary>The time until the next scheduled base; negative if it is overdue.</summary>
-    public TimeSpan Remaining(ArchiveSettings settings) => settings.Every - Age(settings.Time);
+    public TimeSpan Remaining(ArchiveSettings settings, TimeProvider time) => settings.Every - Age(time);
 
     /// <param name="settings">The archive's settings.</param>
+    /// <param name="time">The clock of <see cref="Timestamp"/>.</param>
     /// <param name="replayBytes">The size of the segments since the last base; 0 if there are no transactions.</param>
     /// <param name="treeBytes">The memory of the current tree.</param>
     /// <param name="maxBytes">The archive's size limit.</param>
-    public bool IsDue(ArchiveSettings settings, long replayBytes, long treeBytes, long maxBytes)
+    public bool IsDue(ArchiveSettings settings, TimeProvider time, long replayBytes, long treeBytes, long maxBytes)
     {
-        var isScheduled = Remaining(settings) <= TimeSpan.Zero;
+        var isScheduled = Remaining(settings, time) <= TimeSpan.Zero;
         if (replayBytes == 0)
             return settings.IsBackup && isScheduled;
         var shortensReplay = !settings.IsBackup
-            && replayBytes >= Math.Max(settings.MinReplayBytes, treeBytes) && Age(settings.Time) >= Took * PausePerWork;
+            && replayBytes >= Math.Max(settings.MinReplayBytes, treeBytes) && Age(time) >= Took * PausePerWork;
         // Segments can only be deleted once a later base exists.
         var freesSpace = replayBytes >= Math.Max(maxBytes / 2, Last.Bytes);
         return isScheduled || shortensReplay || freesSpace;

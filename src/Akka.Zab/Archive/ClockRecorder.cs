@@ -7,15 +7,17 @@ namespace Akka.Zab.Archive;
 /// run was current. For one thread.
 /// </summary>
 /// <param name="settings">The archive's settings.</param>
+/// <param name="time">This server's clocks.</param>
 /// <param name="run">The run's folder.</param>
 /// <param name="clock">What is known so far.</param>
 /// <param name="startsNow">True if the clock's last time is the present.</param>
-internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClock clock, bool startsNow)
+internal sealed class ClockRecorder(
+    ArchiveSettings settings, TimeProvider time, string run, RunClock clock, bool startsNow)
 {
-    private readonly Instant opened = Instant.Now(settings.Time);
+    private readonly Instant opened = Instant.Now(time);
     private readonly long confirmedBefore = clock.Confirmed;
     private readonly long? ownStart = startsNow ? clock.LastZxid : null;
-    private Instant? lastArrival = startsNow ? Instant.Now(settings.Time) : null;
+    private Instant? lastArrival = startsNow ? Instant.Now(time) : null;
     private (QuorumState Quorum, long Timestamp, long Time)? unconfirmed;
     private long? savedAt;
 
@@ -52,12 +54,12 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
     public void Observe(ArchiveWork work, bool isLast = false)
     {
         var wasCutOff = clock.IsCutOff;
-        clock.IsCutOff = !work.Quorum.IsServing && (wasCutOff || work.Quorum.IsCutOff(settings.Time));
+        clock.IsCutOff = !work.Quorum.IsServing && (wasCutOff || work.Quorum.IsCutOff(time));
         // While a step back is open, this server's clock says nothing about the leader's.
         if (work.Quorum.IsServing && (lastArrival is not null || clock.Setback is null))
             Confirm(work.Quorum, work.TakenAt);
         if (isLast || clock.IsCutOff != wasCutOff || (work.Flushed is not null && clock.Setback is not null)
-            || savedAt is not { } at || settings.Time.GetElapsedTime(at) >= ArchiveWriter.SyncDelay)
+            || savedAt is not { } at || time.GetElapsedTime(at) >= ArchiveWriter.SyncDelay)
         {
             Save();
         }
@@ -67,7 +69,7 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
     {
         // A step between two leaders cannot always be recovered from the segments.
         clock.Save(run, syncs: settings.IsBackup || clock.Steps.Count > 0);
-        savedAt = settings.Time.GetTimestamp();
+        savedAt = time.GetTimestamp();
     }
 
     /// <summary>True if this server's clock was set back since the start, to a time that the run had reached.</summary>
@@ -84,13 +86,13 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
         clock.Seen = Math.Min(steady, now.WallClock);
         if (unconfirmed?.Quorum != quorum || settings.CutOffDelay == TimeSpan.Zero)
             unconfirmed = (quorum, now.Timestamp, clock.Seen);
-        var (_, timestamp, time) = unconfirmed.Value;
-        if (settings.Time.GetElapsedTime(timestamp, now.Timestamp) < settings.CutOffDelay)
+        var (_, timestamp, seen) = unconfirmed.Value;
+        if (time.GetElapsedTime(timestamp, now.Timestamp) < settings.CutOffDelay)
             return;
-        clock.Confirmed = Math.Max(clock.Confirmed, time);
+        clock.Confirmed = Math.Max(clock.Confirmed, seen);
         unconfirmed = (quorum, now.Timestamp, clock.Seen);
     }
 
     private long Between(Instant from, Instant to) =>
-        (long)settings.Time.GetElapsedTime(from.Timestamp, to.Timestamp).TotalMilliseconds;
+        (long)time.GetElapsedTime(from.Timestamp, to.Timestamp).TotalMilliseconds;
 }

@@ -56,10 +56,11 @@ internal static class Lineage
     /// <summary>Decides for a timeline that is about to start.</summary>
     /// <param name="tree">Its first tree.</param>
     /// <param name="journal">The member's journal.</param>
-    /// <param name="settings">The archive's settings.</param>
+    /// <param name="folder">The archive's folder.</param>
+    /// <param name="now">The present time.</param>
     /// <param name="last">The archive's last transaction, and its time in Unix milliseconds.</param>
     public static bool StartsUnrelated(
-        ZnodeTree tree, IArchiveJournal journal, ArchiveSettings settings, (long Zxid, long Time) last)
+        ZnodeTree tree, IArchiveJournal journal, string folder, DateTimeOffset now, (long Zxid, long Time) last)
     {
         // A restore, a forced recovery or a move has started the current epoch, or has chosen it by the clock after
         // the last write. A high epoch alone proves nothing, because an outdated folder keeps it.
@@ -67,15 +68,15 @@ internal static class Lineage
         if (tree.LastZxid == Zxid.Of(epoch, 0))
             return !Creations(tree).Any();
         if (epoch > Math.Max(Zxid.Epoch(last.Zxid) + 1, EpochOrigin.EpochAt(last.Time))
-            && epoch - MaxEpochLead <= EpochOrigin.EpochAt(settings.Time.GetUtcNow().ToUnixTimeMilliseconds()))
+            && epoch - MaxEpochLead <= EpochOrigin.EpochAt(now.ToUnixTimeMilliseconds()))
         {
             return !Creations(tree).Any(created => created.Time <= last.Time && Zxid.Epoch(created.Zxid) < epoch);
         }
 
         // A timeline replaces all earlier ones, so one that only continues an unrelated timeline is unrelated too.
-        var runs = ArchiveRun.List(settings.Folder);
+        var runs = ArchiveRun.List(folder);
         if (Contested(runs) is { Count: > 0 } contested)
-            return !IsBack(runs.FindLast(run => run.Timeline == contested.Min())!, tree, journal, settings.Folder);
+            return !IsBack(runs.FindLast(run => run.Timeline == contested.Min())!, tree, journal, folder);
 
         // A journal that reaches back to the archive's end shows that the member is behind it, or contradicts it.
         return journal.Find(last.Zxid).Zxid >= 0

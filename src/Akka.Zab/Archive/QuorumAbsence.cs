@@ -3,7 +3,7 @@ namespace Akka.Zab.Archive;
 /// <summary>
 /// Keeps the backups of a server outside the quorum from looking current, also if it has not joined since it started.
 /// </summary>
-internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth health)
+internal sealed class QuorumAbsence(ArchiveSettings settings, TimeProvider time, ArchiveHealth health)
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
@@ -16,7 +16,7 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
     /// <param name="isAttached">True if the writer has the archive open, and so marks it itself.</param>
     public TimeSpan Check(QuorumState quorum, bool isAttached)
     {
-        var (time, absence) = (settings.Time, quorum.Absence(settings.Time));
+        var absence = quorum.Absence(time);
         var marks = absence >= QuorumState.Grace && marked != quorum;
         // A slow start must leave no doubt on a run that the server then does not continue.
         hasMarked &= !isAttached;
@@ -48,7 +48,7 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
                 return;
             health.Listed(runs);
             if (health.Newest is null)
-                health.Scheduled(BaseSchedule.Resume(run, settings.Time));
+                health.Scheduled(BaseSchedule.Resume(run, time));
             if (isCutOff is not { } value)
                 return;
             using var folderLock = ArchiveFolderWriter.Lock(settings.Folder);

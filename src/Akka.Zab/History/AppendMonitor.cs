@@ -8,9 +8,9 @@ namespace Akka.Zab.History;
 /// Records the metrics of journal appends, and reports the slow ones. A pause of the process does not count, and the
 /// appends that have waited for one slow sync count as one.
 /// </summary>
-internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter log)
+internal sealed class AppendMonitor(HistorySettings settings, HistoryServices services, ILoggingAdapter log)
 {
-    private readonly LimitedLog warnings = new(log, settings.Time);
+    private readonly LimitedLog warnings = new(log, services.Time);
     private int inFlight;
     private int slowInRow;
     private long slowEndedAt = long.MinValue, countedAt = long.MinValue;
@@ -18,29 +18,28 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
     /// <summary>Counts a batch that is passed to the journal. Returns the timestamp for <see cref="End"/>.</summary>
     public long Begin(TxnBatch batch)
     {
-        var metrics = settings.Metrics;
+        var metrics = services.Metrics;
         metrics.TxnsJournalled.Add(batch.Count);
         metrics.BatchSize.Record(batch.Count);
         metrics.AppendsInFlight.Record(inFlight++);
-        return settings.Time.GetTimestamp();
+        return services.Time.GetTimestamp();
     }
 
     /// <summary>Records how long a row took to become durable.</summary>
     public void End(BatchAppended row, long startedAt)
     {
         inFlight--;
-        var now = settings.Time.GetTimestamp();
-        var took = settings.Time.GetElapsedTime(startedAt, now);
-        took = settings.Pauses?.WithoutPauses(took) ?? took;
-        settings.Metrics.Stages.Written(row.LastZxid, took);
-        if (settings.Metrics.Fsync.IsWanted)
-            settings.Metrics.Fsync.Record(took);
+        var now = services.Time.GetTimestamp();
+        var took = services.WithoutPauses(services.Time.GetElapsedTime(startedAt, now));
+        services.Metrics.Stages.Written(row.LastZxid, took);
+        if (services.Metrics.Fsync.IsWanted)
+            services.Metrics.Fsync.Record(took);
         if (startedAt >= slowEndedAt)
             TrackSlowness(took, now);
         if (took < settings.SlowAppend || startedAt < countedAt)
             return;
         countedAt = now;
-        settings.Metrics.SlowFsyncs.Add(1);
+        services.Metrics.SlowFsyncs.Add(1);
         var ms = (long)took.TotalMilliseconds;
         warnings.Warn("slow", $"The journal took {ms} ms to write {row.Size} bytes, up to {Zxid.Text(row.LastZxid)}.");
     }
@@ -53,12 +52,12 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
         {
             slowEndedAt = now;
             if (++slowInRow >= Lasting)
-                settings.OnSlowness?.Invoke(took);
+                services.OnSlowness(took);
         }
         else if (slowInRow > 0)
         {
             slowInRow = 0;
-            settings.OnSlowness?.Invoke(TimeSpan.Zero);
+            services.OnSlowness(TimeSpan.Zero);
         }
     }
 }

@@ -9,13 +9,14 @@ namespace Akka.Zab.Hosting;
 /// <param name="peers">The peers of the other members.</param>
 internal sealed class InProcessEnsembleSetup(int size, IPeerDirectory peers) : Setup
 {
-    /// <summary>Returns the settings with the members of the actor system's setup, if it has one.</summary>
-    public static ZabSettings Apply(ActorSystem system, ZabSettings settings) =>
-        system.Settings.Setup.Get<InProcessEnsembleSetup>() is { HasValue: true } setup ? setup.Value.Apply(settings) : settings;
+    public IPeerDirectory Peers => peers;
 
-    private ZabSettings Apply(ZabSettings settings) => settings with
+    public static InProcessEnsembleSetup? Of(ActorSystem system) =>
+        system.Settings.Setup.Get<InProcessEnsembleSetup>().GetOrElse(null!);
+
+    /// <summary>Returns the settings with these members.</summary>
+    public ZabSettings Apply(ZabSettings settings) => settings with
     {
         Members = [.. Enumerable.Range(1, size).Select(static id => new MemberSettings(id, null, IsObserver: false, ""))],
-        InProcessPeers = peers,
     };
 }

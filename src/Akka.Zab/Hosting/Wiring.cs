@@ -1,6 +1,5 @@
-using Akka.Actor;
-using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Hosting;
 
@@ -11,9 +10,15 @@ internal static class Wiring
     /// The longest message of an Akka client in bytes. Clients report half of it as the request limit. The minimum leaves room for
     /// the watches that a client sends when it reconnects.
     /// </summary>
-    public static int LongestRequest(ZabSettings settings) => settings.Sessions.LargeWrites is null
-        ? Math.Max(2 * settings.MaxRequestBytes, 512 << 10)
-        : 2 * settings.Peer.MaxTransactionBytes;
+    public static int LongestRequest(ZabSettings settings) => settings.Sessions.LimitsOnlyClientPort
+        ? 2 * settings.Peer.MaxTransactionBytes
+        : Math.Max(2 * settings.MaxRequestBytes, 512 << 10);
+
+    /// <summary>Creates the budget of waiting output. A stored tree may exceed a limit that was lowered.</summary>
+    public static OutputBudget Outputs(ZabSettings settings) =>
+        new(settings.Memory.MaxWaitingOutput, Math.Max(settings.Peer.Rules.MaxBytes, settings.Memory.MaxTree));
+
+    public static InFlightBudget AkkaRestores(ZabSettings settings) => new(settings.Peer.Rules.MaxWatchBytes);
 
     /// <summary>The members in the settings, with their addresses if they have any.</summary>
     public static Member[] Members(ZabSettings settings) => [.. settings.Members.Select(member =>
@@ -30,33 +35,4 @@ internal static class Wiring
     /// <summary>The ensemble as the settings have it.</summary>
     public static Ensemble Ensemble(ZabSettings settings) =>
         settings.Join.Count > 0 ? Protocol.Ensemble.Unknown : new Ensemble(Members(settings));
-
-    public static PeerContext Peer(
-        ZabSettings settings, IPeerDirectory directory, IActorRef history, IActorRef replica, IActorRef sessions,
-        int frame, bool hasRemoting, MemberMetrics? metrics = null, Action<Address>? onVote = null)
-    {
-        return new PeerContext
-        {
-            Self = settings.ServerId,
-            Ensemble = Ensemble(settings),
-            Reconfigurable = settings.Reconfigurable,
-            Directory = settings.InProcessPeers ?? directory,
-            History = history,
-            Replica = replica,
-            Sessions = sessions,
-            DataFolder = settings.DataFolder,
-            IsOnlyWriter = settings.History.IsOnlyWriter,
-            Frame = frame,
-            FindMissingDatabase = MissingFiles.WatchDatabases(settings),
-            Metrics = metrics ?? MemberMetrics.None,
-            OnVote = onVote,
-            Random = new SecureRandom(),
-            RepeaterTime = TimeProvider.System,
-            Secrets = settings.Secrets,
-            Settings = settings.Peer with
-            {
-                SingleServerWait = hasRemoting ? settings.SingleServerWait : TimeSpan.Zero,
-            },
-        };
-    }
 }

@@ -67,8 +67,8 @@ internal sealed class OfflineJournal : IAsyncDisposable
             databases.Prepare();
             config = ConfigurationFactory.ParseString(OfflineConfig).WithFallback(databases.Config);
             system = ActorSystem.Create("zab-vote", config);
-            var history = settings.History with { IsOffline = true, Owner = databases.Owner };
-            var peer = system.ActorOf(OfflinePeer.Props(history));
+            var (history, stores) = (settings.History, JournalStores.Offline(databases.Owner));
+            var peer = system.ActorOf(Props.Create(() => new OfflinePeer(history, stores)));
             var journal = new OfflineJournal(folder, system, peer)
             {
                 Damage = damage,
@@ -154,16 +154,16 @@ internal sealed class OfflineJournal : IAsyncDisposable
     private sealed record Write(HistoryCommand[] Commands, ZnodeTree? Committed);
 
     /// <summary>Acts as the server's peer and replica.</summary>
-    private sealed class OfflinePeer(HistorySettings settings) : UntypedActor
+    private sealed class OfflinePeer(HistorySettings settings, JournalStores stores) : UntypedActor
     {
-        private readonly IActorRef history = Context.ActorOf(HistoryActor.Props(settings, Context.Self), "history");
+        private readonly IActorRef history = Context.ActorOf(
+            HistoryActor.Props(settings, stores, HistoryServices.Unmonitored(TimeProvider.System), Context.Self),
+            "history");
         private IActorRef asker = ActorRefs.Nobody;
         private long awaited;
 
         // The history takes no snapshot of the empty tree.
         private ZnodeTree committed = ZnodeTree.Empty;
-
-        public static Props Props(HistorySettings settings) => Actor.Props.Create(() => new OfflinePeer(settings));
 
         protected override void OnReceive(object message)
         {

@@ -100,11 +100,11 @@ internal sealed class PeerContext
     /// <summary>The timers of the <see cref="HeartbeatRepeater"/>; null where work takes no time.</summary>
     public TimeProvider? RepeaterTime { get; init; }
 
-    /// <inheritdoc cref="History.HistorySettings.IsOnlyWriter"/>
-    public Func<bool>? IsOnlyWriter { get; init; }
+    /// <inheritdoc cref="History.JournalStores.IsOnlyWriter"/>
+    public required Func<bool> IsOnlyWriter { get; init; }
 
     /// <summary>Describes a database that was deleted or replaced since it was opened; else returns null.</summary>
-    public Func<string?>? FindMissingDatabase { get; init; }
+    public required Func<string?> FindMissingDatabase { get; init; }
 
     /// <summary>For the ids of links.</summary>
     public required Random Random { get; init; }

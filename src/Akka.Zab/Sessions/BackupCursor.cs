@@ -12,9 +12,7 @@ internal sealed record PieceRead(long RequestId, Reply Reply);
 /// One connection's position in a backup. The cursor keeps the immutable tree until the backup or the connection ends, and
 /// encodes it on the thread pool, one request at a time.
 /// </summary>
-/// <param name="neighbours">Provides the tree, and limits the number of backups.</param>
-/// <param name="settings">The clock and the access rules.</param>
-internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings settings)
+internal sealed class BackupCursor(IActorRef replica, SessionServices services, bool denyOpen)
 {
     /// <summary>The most that a reply carries, well below the size that clients accept by default.</summary>
     private const int PieceBytes = 256 * 1024;
@@ -53,7 +51,7 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
             if (request.Piece == 0)
             {
                 _stream?.End();
-                var tree = await TreeRequest.SendAsync(neighbours.Replica, ReplicaTimeout).ConfigureAwait(false);
+                var tree = await TreeRequest.SendAsync(replica, ReplicaTimeout).ConfigureAwait(false);
                 if (Start(tree, who) is { } refusal) return new ErrorReply(refusal);
                 _expected = request;
             }
@@ -63,7 +61,8 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
                 _stream.End();
                 return new BackupReply(_stream.Zxid, []);
             }
-            if (request != _expected || _stream.Next(settings.MonotonicMs) is not { } piece) return new ErrorReply(ZabError.BadArguments);
+            if (request != _expected || _stream.Next(services.MonotonicMs) is not { } piece)
+                return new ErrorReply(ZabError.BadArguments);
             _expected = request with { Piece = request.Piece + 1 };
             return new BackupReply(_stream.Zxid, piece);
         }
@@ -77,11 +76,11 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
 
     private ZabError? Start(ZnodeTree tree, Identities who)
     {
-        _stream = new BackupStream(tree.LastZxid, Pieces(tree).GetEnumerator(), settings.MonotonicMs);
+        _stream = new BackupStream(tree.LastZxid, Pieces(tree).GetEnumerator(), services.MonotonicMs);
         // The limit comes first, because the permission check visits every znode.
         ZabError? refusal = who.IsSuper ? null
-            : !neighbours.Backups.TryAdd(_stream, settings.MonotonicMs) ? ZabError.ThrottledOp
-            : !BackupRules.MayReadAll(tree, who, settings.DenyOpen) ? ZabError.NoAuth
+            : !services.Backups.TryAdd(_stream, services.MonotonicMs) ? ZabError.ThrottledOp
+            : !BackupRules.MayReadAll(tree, who, denyOpen) ? ZabError.NoAuth
             : null;
         if (refusal is not null) _stream.End();
         return refusal;
@@ -89,7 +88,8 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
 
     private IEnumerable<byte[]> Pieces(ZnodeTree tree)
     {
-        foreach (var part in SnapshotFile.Compress(BackupRules.WithoutSessionPasswords(tree), settings.Time.GetUtcNow()))
+        var now = services.Time.GetUtcNow();
+        foreach (var part in SnapshotFile.Compress(BackupRules.WithoutSessionPasswords(tree), now))
         {
             for (var at = 0; at < part.Length; at += PieceBytes)
                 yield return part[at..Math.Min(part.Length, at + PieceBytes)];

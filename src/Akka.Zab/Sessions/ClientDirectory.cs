@@ -9,16 +9,18 @@ namespace Akka.Zab.Sessions;
 /// Remembers the client of each session, so that an expiry can name it. A server knows its own clients in full. Of the
 /// others it knows the address in the transaction log, which survives the loss of their server.
 /// </summary>
-/// <param name="settings">Supplies the server's id and clocks.</param>
+/// <param name="serverId">This server's id.</param>
+/// <param name="time">The clock of the sessions.</param>
 /// <param name="expiries">Receives the expiries.</param>
 /// <param name="hasAuthors">True if transactions have authors, which tell an operator's close from an expiry.</param>
-internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiries, bool hasAuthors) : ISessionObserver
+internal sealed class ClientDirectory(int serverId, TimeProvider time, ExpiryLog expiries, bool hasAuthors)
+    : ISessionObserver
 {
     /// <summary>How long a record outlives its timeout, because no session expires without a leader.</summary>
     private const long GraceMs = 3_600_000;
 
     private readonly ConcurrentDictionary<long, ClientRecord> _own = new();
-    private long _sweptMs = settings.MonotonicMs;
+    private long _sweptMs = ClientRecord.NowMs(time);
 
     // Only the replica uses these fields.
     private readonly Dictionary<long, string> _addresses = [];
@@ -38,7 +40,7 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
     public void ExpireLocal(long session)
     {
         if (!_own.TryRemove(session, out var client)) return;
-        var at = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var at = time.GetUtcNow().ToUnixTimeMilliseconds();
         var expired = new ExpiredSession(session, at, client.TimeoutMs, ExpiryCause.Timeout, 0, "") { IsLocal = true };
         expiries.Add(new Expiry(WithClient(expired, client), []), isLogged: true);
     }
@@ -47,7 +49,7 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
     public void Tick()
     {
         expiries.Summarize();
-        var now = settings.MonotonicMs;
+        var now = ClientRecord.NowMs(time);
         if (now - _sweptMs < GraceMs) return;
         _sweptMs = now;
         foreach (var entry in _own)
@@ -101,7 +103,7 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
             header.SessionId, header.Time, session.TimeoutMs, cause, deleted + paths.Length,
             ClientText.Clean(address ?? ""));
         // A server that catches up learns of the expiry late.
-        var lateMs = isServing ? 0 : Math.Max(0, settings.Time.GetUtcNow().ToUnixTimeMilliseconds() - header.Time);
+        var lateMs = isServing ? 0 : Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - header.Time);
         if (client is not null) expired = WithClient(expired, client, lateMs);
         HeldZnode[] held = [.. paths.Take(Expiry.MaxPaths).Select(path => HeldZnode.Of(tree, path))];
         expiries.Add(new Expiry(expired, held), isLogged: isServing || client is not null);
@@ -109,10 +111,10 @@ internal sealed class ClientDirectory(SessionSettings settings, ExpiryLog expiri
 
     private ExpiredSession WithClient(ExpiredSession expired, ClientRecord client, long lateMs = 0)
     {
-        var at = settings.MonotonicMs - lateMs;
+        var at = ClientRecord.NowMs(time) - lateMs;
         return expired with
         {
-            Server = settings.ServerId,
+            Server = serverId,
             Address = client.Address,
             Logins = client.Logins,
             SilentMs = Math.Max(0, at - client.HeardMs),

@@ -2,7 +2,7 @@ namespace Akka.Zab.Sessions;
 
 /// <summary>
 /// Describes one connection, and outlives it. Its session's actor writes it, and any thread reads it. Times are those
-/// of <see cref="SessionSettings.MonotonicMs"/>.
+/// of <see cref="NowMs"/>.
 /// </summary>
 internal sealed class ClientRecord(long session, int connection, string address, RequestQueue requests, long nowMs)
 {
@@ -38,4 +38,7 @@ internal sealed class ClientRecord(long session, int connection, string address,
         _disconnectedMs = atMs;
         _requests = null;
     }
+
+    /// <summary>Reads a monotonic clock, in milliseconds.</summary>
+    public static long NowMs(TimeProvider time) => (long)time.GetElapsedTime(0).TotalMilliseconds;
 }

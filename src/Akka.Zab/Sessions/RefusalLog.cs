@@ -31,7 +31,7 @@ internal sealed class RefusalLog
             context.GetLogger().Warning("{0}", line);
     }
 
-    /// <summary>Logs that a connection ends because of <see cref="SessionSettings.AkkaRestores"/>.</summary>
+    /// <summary>Logs that a connection ends because of <see cref="SessionServices.AkkaRestores"/>.</summary>
     public void NoteRestoreOverflow(SessionOpening client, IActorContext context)
     {
         var text = $"Session 0x{client.SessionId:x} from {ClientText.Address(client.Remote)} is disconnected: the "

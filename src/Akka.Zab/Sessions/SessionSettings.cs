@@ -1,13 +1,7 @@
-using System.Security.Cryptography;
 using System.Text;
-using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Remoting;
-using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
-using Akka.Zab.Queries;
 
 namespace Akka.Zab.Sessions;
 
@@ -42,18 +36,10 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
             MaxRequestBytes = isLimitSet
                 ? (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20)
                 : ErrorDetails.DefaultRequestLimit,
-            LargeWrites = isLimitSet ? null : new LargeWriteWarning(),
+            LimitsOnlyClientPort = !isLimitSet,
             MaxOutstandingRequests = reader.Int("max-outstanding-requests", 1, 1_000_000),
         };
     }
-
-    /// <summary>The clocks; the simulation has its own.</summary>
-    public TimeProvider Time { get; init; } = TimeProvider.System;
-
-    /// <summary>
-    /// Fills in unpredictable bytes for secrets and connection numbers; the simulation draws from its seed.
-    /// </summary>
-    public Action<byte[]> FillRandom { get; init; } = static bytes => RandomNumberGenerator.Fill(bytes);
 
     /// <summary>Whether a session is known to its server only, until it becomes one of the ensemble's.</summary>
     public bool LocalSessions { get; init; }
@@ -82,12 +68,6 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>The subject of the certificate whose owner may do everything; empty for none.</summary>
     public string SuperCertificate { get; init; } = "";
 
-    /// <summary>Answers history queries; null in the simulation.</summary>
-    public HistoryQueries? Queries { get; init; }
-
-    /// <summary>Answers a caller's <see cref="GetAkkaMembers"/>; null in the simulation.</summary>
-    public Func<Tree.Identities, Reply>? ListAkkaMembers { get; init; }
-
     /// <summary>Who may log in with SASL; null if nobody may.</summary>
     public SaslSettings? Sasl { get; init; }
 
@@ -106,22 +86,8 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>The size limit of a request, as ZooKeeper's protocol encodes it.</summary>
     public int MaxRequestBytes { get; init; } = int.MaxValue;
 
-    /// <summary>
-    /// Null if <see cref="MaxRequestBytes"/> applies to all clients. Otherwise it limits only the client port, and
-    /// other clients have the limit of a transaction.
-    /// </summary>
-    public LargeWriteWarning? LargeWrites { get; init; }
-
-    /// <summary>Limits the lines about refused SASL logins across sessions, because clients retry.</summary>
-    public LimitedLog SaslRefusals { get; } = new(NoLogger.Instance, TimeProvider.System);
-
-    public RefusalLog Refusals { get; } = new();
-
-    /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
-    public InFlightBudget? AkkaWrites { get; init; }
-
-    /// <summary>Bounds the setWatches in flight of all Akka clients in other processes; null for no bound.</summary>
-    public InFlightBudget? AkkaRestores { get; init; }
+    /// <summary>True if Akka clients have a transaction's limit instead of <see cref="MaxRequestBytes"/>.</summary>
+    public bool LimitsOnlyClientPort { get; init; }
 
     /// <summary>The connections of Akka clients in other processes at which new sessions are refused.</summary>
     public long MaxAkkaConnections { get; init; } = int.MaxValue;
@@ -129,26 +95,8 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>The sessions of the ensemble, with this server's local ones, at which new ones are refused.</summary>
     public long MaxSessions { get; init; } = int.MaxValue;
 
-    /// <summary>Bounds the replies and events that wait for the clients of all ports.</summary>
-    public OutputBudget Outputs { get; init; } = new();
-
     /// <summary>Bytes in flight between this server and one Akka client in another process; 0 for the protocol's default.</summary>
     public int AkkaWindow { get; init; }
-
-    /// <summary>What is told of clients that come and go.</summary>
-    public MemberMetrics Metrics { get; init; } = MemberMetrics.None;
-
-    /// <summary>Tells who changed what; null if nobody wants to know.</summary>
-    public AuditLog? Audit { get; init; }
-
-    /// <summary>Remembers the clients for the log and the console; null in the simulation.</summary>
-    public ClientDirectory? Clients { get; init; }
-
-    /// <summary>Creates the timer for the writes of a connection; null if they are not timed.</summary>
-    public Func<SlowWrites>? CreateSlowWrites { get; init; }
-
-    /// <summary>Milliseconds of a clock that only goes forward.</summary>
-    public long MonotonicMs => (long)Time.GetElapsedTime(0).TotalMilliseconds;
 
     /// <summary>
     /// How long the connection of a session is held, in milliseconds. If the server is cut off, the client needs the rest of its
@@ -170,13 +118,4 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
             ? id
             : throw SettingsReader.WrongSecret(ZabSettings.Path, key, "empty, or USER:HASH as in an ACL of the scheme digest");
     }
-}
-
-/// <summary>The actors that sessions speak with.</summary>
-/// <param name="Peer">Takes the writes.</param>
-/// <param name="Replica">Takes the reads, and releases every result.</param>
-internal sealed record SessionNeighbours(IActorRef Peer, IActorRef Replica)
-{
-    /// <summary>The limit that the backups of all sessions share.</summary>
-    public BackupLimit Backups { get; } = new();
 }

@@ -94,8 +94,8 @@ internal sealed class AdminServer : IAsyncDisposable
         var member = Zab.Get(_system);
         await member.Archive!.FlushAsync(default).WaitAsync(Hang.Limit);
         // No setting replaces the measurement of free space.
-        typeof(ArchiveSettings).GetProperty(nameof(ArchiveSettings.FreeBytes))!
-            .SetValue(member.Archives.Workers[0].Settings, static (string _) => ArchiveSpace.ReservedBytes - 1);
+        typeof(ArchiveSpace).GetProperty(nameof(ArchiveSpace.FreeBytes))!
+            .SetValue(member.Archives.Workers[0].Space, static () => ArchiveSpace.ReservedBytes - 1);
     }
 
     /// <summary>Sends a GET with these headers.</summary>

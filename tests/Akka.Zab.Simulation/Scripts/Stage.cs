@@ -7,6 +7,7 @@ using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Exploration;
 using Akka.Zab.Simulation.Invariants;
 using Akka.Zab.Simulation.Worlds;
+using Akka.Zab.Testing;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
 
@@ -360,25 +361,15 @@ internal sealed partial class Stage : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    internal HistorySettings History(int id) => HistorySettings.Default with
+    internal Props History(int id, IActorRef replica, JournalStores stores)
     {
-        PersistenceId = HistorySettings.NameOf(id),
-        KeepSnapshots = options.KeepSnapshots,
-        KeepJournalBytes = 0,
-        Time = time,
-    };
-
-    internal SessionSettings Sessions(int id)
-    {
-        var random = new Random(id + (1000 * (Server(id).Life - 1)));
-        return new SessionSettings(id, (int)options.Settings.Tick.TotalMilliseconds, 2000, 40_000)
-        {
-            Time = time,
-            FillRandom = random.NextBytes,
-            SkipAcl = true,
-            HoldMs = options.HoldMs,
-        };
+        var own = HistorySettings.Default with { KeepSnapshots = options.KeepSnapshots, KeepJournalBytes = 0 };
+        return TestServices.History(own with { PersistenceId = HistorySettings.NameOf(id) }, replica, time, stores);
     }
+
+    internal Props Sessions(int id, IActorRef replica) => SessionRegistry.Props(
+        new(id, (int)options.Settings.Tick.TotalMilliseconds, 2000, 40_000) { SkipAcl = true, HoldMs = options.HoldMs },
+        TestServices.Sessions(time, new Random(id + (1000 * (Server(id).Life - 1)))), replica);
 
     internal PeerContext Context(StageServer server, IActorRef history, IActorRef replica, IActorRef sessions) => new()
     {
@@ -396,6 +387,8 @@ internal sealed partial class Stage : IDisposable
             SingleServerWait = server.SingleServerWait,
             IsSingleServerWaitAuto = true,
         },
+        IsOnlyWriter = static () => true,
+        FindMissingDatabase = static () => null,
         Random = new Random((server.Id * 1000) + server.Life),
         Time = time,
     };

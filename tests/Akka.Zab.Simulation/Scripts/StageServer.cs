@@ -3,7 +3,6 @@ using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
-using Akka.Zab.Sessions;
 using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Machines;
 using Akka.Zab.Tree;
@@ -60,9 +59,10 @@ internal sealed class StageServer(Stage stage, int id) : SimulatedServer(id, sta
 
     protected override Member AsVoter => StageOptions.Describe(Id, MemberRole.Participant);
 
-    protected override HistorySettings CreateHistorySettings() => stage.History(Id);
+    protected override Props CreateHistory(IActorRef replica, JournalStores stores) =>
+        stage.History(Id, replica, stores);
 
-    protected override Props CreateSessions(IActorRef replica) => SessionRegistry.Props(stage.Sessions(Id), replica);
+    protected override Props CreateSessions(IActorRef replica) => stage.Sessions(Id, replica);
 
     protected override PeerContext CreateContext(IActorRef history, IActorRef replica, IActorRef sessions) =>
         stage.Context(this, history, replica, sessions);

@@ -70,7 +70,7 @@ public sealed class LateArrivalTests
             foreach (var follower in servers[1..].Where(_ => left == 0 || random.Next(3) == 0))
                 CatchUp(follower);
             Pass();
-            moments.Add((leader.Settings.Time.GetUtcNow(), leader.Tree.LastZxid));
+            moments.Add((leader.Time.GetUtcNow(), leader.Tree.LastZxid));
             Pass();
         }
 

@@ -59,7 +59,7 @@ public sealed class RestorePropertyTests
             server.Commit((new OpenSession(100 + i, [1], 4000), 0), (Request(random), 100 + i));
             server.Step();
             server.Clock.Advance(TimeSpan.FromMilliseconds(random.Next(1, 30_000)));
-            moments.Add((server.Settings.Time.GetUtcNow(), server.Tree));
+            moments.Add((server.Time.GetUtcNow(), server.Tree));
             server.Step(TimeSpan.FromSeconds(5));
         }
 

@@ -187,7 +187,7 @@ internal sealed class ServerLife : IDisposable
 
     private void Recover(ZnodeTree tree, int accepted)
     {
-        var now = _server.Settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var now = _server.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Replace(ForcedRecovery.Restart(tree, (int)EpochClock.Skip(accepted, now, null) + 1, now, null, false));
     }
 
@@ -210,7 +210,7 @@ internal sealed class ServerLife : IDisposable
     }
 
     private Moment Now() => new(
-        _state, _server.Settings.Time.GetUtcNow(), _server.Clock.GetUtcNow(),
+        _state, _server.Time.GetUtcNow(), _server.Clock.GetUtcNow(),
         IsPaused ? null : ArchiveRun.List(Folder)[^1].Timeline);
 
     /// <summary>Lets the archive work, and notes what its new end means for the histories.</summary>

@@ -97,7 +97,7 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
     {
         var (time, wait) = (new FakeTimeProvider(), TimeSpan.FromSeconds(5));
         using var pauses = new PauseMonitor(time);
-        var health = new LocalHealth(server.System, _member.Settings, _member.Archives, pauses);
+        var health = new LocalHealth(server.System, _member.Settings, _member.Archives, pauses, static () => true);
         var peer = new PeerStatus(1, ServerRole.Leading, 1, 1, 0, 0, 0, 0, 0, 0, 0, 0, Serving: true)
         {
             JournalWaitsFor = wait,
@@ -114,7 +114,8 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
     public async Task A_diagnosis_is_reused_only_on_request_and_until_an_election()
     {
         // The member's own monitor replaces its diagnosis in the background.
-        var health = new HealthMonitor((ExtendedActorSystem)server.System, _member.Settings, _member.Archives);
+        var health = new HealthMonitor(
+            (ExtendedActorSystem)server.System, _member.Settings, _member.Archives, static () => true);
         using var pauses = health.Pauses;
         var actors = await _member.Actors;
         var peer = await actors.Peer.Ask<PeerStatus>(new GetPeerStatus(), Hang.Limit);
@@ -124,12 +125,5 @@ public sealed class LocalHealthTests(OneServer server) : IClassFixture<OneServer
         var second = await health.DiagnoseAsync(peer, mayReuse: false);
         Assert.NotSame(first, second);
         Assert.NotSame(second, await health.DiagnoseAsync(peer with { Serving = false }, mayReuse: true));
-    }
-
-    [Fact]
-    public void The_journal_knows_of_pauses_and_reports_its_slowness()
-    {
-        Assert.Same(_member.Health.Pauses, _member.Settings.History.Pauses);
-        Assert.Same(_member.Health.Local, _member.Settings.History.OnSlowness?.Target);
     }
 }

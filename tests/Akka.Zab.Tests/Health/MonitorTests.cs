@@ -56,13 +56,8 @@ public class MonitorTests
     {
         using var pauses = new PauseMonitor(_time);
         var slowness = TimeSpan.Zero;
-        var settings = HistorySettings.Default with
-        {
-            Time = _time,
-            Pauses = pauses,
-            OnSlowness = took => slowness = took,
-        };
-        var monitor = new AppendMonitor(settings, _log);
+        var services = new HistoryServices(_time, MemberMetrics.None, pauses.WithoutPauses, took => slowness = took);
+        var monitor = new AppendMonitor(HistorySettings.Default, services, _log);
 
         for (; syncs > 0; syncs--)
         {

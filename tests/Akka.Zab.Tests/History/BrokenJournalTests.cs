@@ -186,7 +186,7 @@ public sealed class BrokenJournalTests : IDisposable
         Kit kit, TestProbe supervisor, TestProbe? replica = null, int snapshotAfter = 1000)
     {
         var settings = HistorySettings.Default with { SnapshotAfterTxns = snapshotAfter, KeepJournalBytes = 0 };
-        var history = supervisor.ChildActorOf(HistoryActor.Props(settings, replica ?? kit.CreateTestProbe()));
+        var history = supervisor.ChildActorOf(TestServices.History(settings, replica ?? kit.CreateTestProbe()));
         history.Tell(new OpenHistory(), kit.TestActor);
         return history;
     }

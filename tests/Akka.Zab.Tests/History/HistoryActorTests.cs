@@ -109,8 +109,8 @@ public class HistoryActorTests : ActorTest
     [Fact]
     public void A_slow_write_to_the_journal_is_told_in_the_log()
     {
-        settings = settings with { Time = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(2) }, SlowAppend = TimeSpan.FromSeconds(1) };
-        Start();
+        settings = settings with { SlowAppend = TimeSpan.FromSeconds(1) };
+        Start(new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(2) });
         Do(n => new EstablishEpoch(n, 3, null, 0, []));
 
         EventFilter.Warning(contains: "The journal took 2000 ms").ExpectOne(() => Do(n => new AppendBatch(n, Batch(3, 1, 5), 0)));
@@ -395,9 +395,9 @@ public class HistoryActorTests : ActorTest
         return edit.Commit();
     }
 
-    private Recovered Start()
+    private Recovered Start(TimeProvider? time = null)
     {
-        history = supervisor.ChildActorOf(HistoryActor.Props(settings, replica));
+        history = supervisor.ChildActorOf(TestServices.History(settings, replica, time));
         history.Tell(new OpenHistory(), TestActor);
         return ExpectMsg<Recovered>();
     }

@@ -19,7 +19,7 @@ public sealed class SlowStartTests() : ActorTest(ConfigurationFactory.ParseStrin
     public void Recovery_does_not_time_out_when_the_journal_is_silent_for_an_hour()
     {
         var history = CreateTestProbe().ChildActorOf(
-            HistoryActor.Props(HistorySettings.Default, CreateTestProbe()));
+            TestServices.History(HistorySettings.Default, CreateTestProbe()));
         history.Tell(new OpenHistory(), TestActor);
         var journal = Akka.Persistence.Persistence.Instance.Apply(Sys).JournalFor("akka.zab.journal");
         AwaitAssert(() => Assert.True(journal.Ask<bool>("asked?", TimeSpan.FromSeconds(3)).Result));

@@ -43,7 +43,8 @@ public sealed class SnapshotManagerTests : ActorTest
     {
         protected override void PreStart()
         {
-            var snapshots = new SnapshotManager(HistorySettings.Default, state, Context, store, ActorRefs.Nobody);
+            var (settings, services) = (HistorySettings.Default, HistoryServices.Unmonitored(TimeProvider.System));
+            var snapshots = new SnapshotManager(settings, services, state, Context, store, ActorRefs.Nobody);
             snapshots.DeleteLeftovers();
             snapshots.DeleteDropped([new SnapshotRef(Marker, 1, 1)]);
         }

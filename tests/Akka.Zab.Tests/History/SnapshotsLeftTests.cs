@@ -150,7 +150,7 @@ public sealed class SnapshotsLeftTests : ActorTest
 
     private ZnodeTree Start()
     {
-        history = supervisor.ChildActorOf(HistoryActor.Props(settings, replica));
+        history = supervisor.ChildActorOf(TestServices.History(settings, replica));
         history.Tell(new OpenHistory(), TestActor);
         return ExpectMsg<Recovered>().Tree;
     }

@@ -169,10 +169,10 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         await using var client = await ZabClient.ConnectAsync(system!, []);
 
         pooler.Run("PAUSE");
-        await Poll.UntilAsync(() => !member.Settings.History.IsOnlyWriter!(), Hang.Limit);
+        await Poll.UntilAsync(() => !member.Stores.IsOnlyWriter(), Hang.Limit);
         pooler.Run("RESUME");
 
-        await Poll.UntilAsync(member.Settings.History.IsOnlyWriter!, Hang.Limit);
+        await Poll.UntilAsync(member.Stores.IsOnlyWriter, Hang.Limit);
         var refusal = Assert.Throws<ConfigurationException>(() => Lock(Behind(pooler), TimeSpan.FromSeconds(1)));
         Assert.Contains("is in use by another server", refusal.Message);
         await client.CreateAsync("/after", []);
@@ -227,7 +227,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         await using var client = await ZabClient.ConnectAsync(system!, []);
         using var timeout = new CancellationTokenSource(Hang.Limit);
         postgres.Server.Stop();
-        await Poll.UntilAsync(() => !member.Settings.History.IsOnlyWriter!(), Hang.Limit);
+        await Poll.UntilAsync(() => !member.Stores.IsOnlyWriter(), Hang.Limit);
 
         var sync = client.SyncAsync(timeout.Token);
 

@@ -215,7 +215,7 @@ public abstract class StorageRepairTests(CrashImage image)
         var member = Zab.Get(system);
         var mark = Path.Combine(member.Settings.DataFolder, "high-water-mark");
         await Poll.UntilAsync(
-            () => HighWaterMark.Read(mark, member.Settings.ServerId) != member.Settings.History.Mark!.Initial,
+            () => HighWaterMark.Read(mark, member.Settings.ServerId) != member.Stores.Mark!.Initial,
             Hang.Limit, intervalMs: 10);
     }
 

@@ -22,6 +22,8 @@ public sealed class RunningPeerTests : PeerTest, IPeerDirectory
             Replica = Replica,
             Sessions = Sessions,
             Settings = Settings,
+            IsOnlyWriter = static () => true,
+            FindMissingDatabase = static () => null,
             Random = new Random(1),
             RepeaterTime = new FakeTimeProvider(),
         }));

@@ -14,14 +14,9 @@ public sealed class ClientDirectoryTests
     private readonly FakeTimeProvider _time = new();
     private readonly LogLines _log = new();
     private readonly TreeEdit _edit = ZnodeTree.Empty.Edit();
-    private readonly SessionSettings _settings;
     private ClientDirectory _clients;
 
-    public ClientDirectoryTests()
-    {
-        _settings = new SessionSettings(2, 2000, 4000, 40_000) { Time = _time };
-        _clients = new ClientDirectory(_settings, new ExpiryLog(_log, _time), hasAuthors: true);
-    }
+    public ClientDirectoryTests() => _clients = new(2, _time, new ExpiryLog(_log, _time), hasAuthors: true);
 
     [Theory]
     [InlineData(true, "ended 4 s earlier")]
@@ -30,7 +25,7 @@ public sealed class ClientDirectoryTests
     {
         Open(1, "/a", "/b", "/c", "/d", "/e", "/f", "/g");
         var client = Connect(1);
-        if (disconnects) client.Disconnect(_settings.MonotonicMs + 1000);
+        if (disconnects) client.Disconnect(ClientRecord.NowMs(_time) + 1000);
         _time.Advance(TimeSpan.FromSeconds(5));
         Apply(1, 0, new MultiTxn([new DeleteTxn("/g")]));
         Close(1);
@@ -64,7 +59,7 @@ public sealed class ClientDirectoryTests
     [InlineData(false, "4 s, or was closed by an operator.")]
     public void A_close_by_an_operator_is_not_blamed_on_the_client(bool hasAuthors, string text)
     {
-        _clients = new ClientDirectory(_settings, new ExpiryLog(_log, _time), hasAuthors);
+        _clients = new ClientDirectory(2, _time, new ExpiryLog(_log, _time), hasAuthors);
         Open(1);
         Apply(1, 0, new CloseSessionTxn([]), hasAuthors ? "127.0.0.1" : null);
         Assert.Contains(text, Assert.Single(_log.All));
@@ -125,7 +120,7 @@ public sealed class ClientDirectoryTests
 
     private ClientRecord Connect(long session)
     {
-        var client = new ClientRecord(session, 7, "10.0.0.7:50", new RequestQueue(7), _settings.MonotonicMs)
+        var client = new ClientRecord(session, 7, "10.0.0.7:50", new RequestQueue(7), ClientRecord.NowMs(_time))
         {
             Logins = "sasl:ann",
             TimeoutMs = 4000,

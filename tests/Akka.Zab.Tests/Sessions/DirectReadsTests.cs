@@ -108,7 +108,7 @@ public class DirectReadsTests : ActorTest
     private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
 
     private void Connect(params string[] required) => _session = Here(SessionActor.Props(
-        ProbeSettings.Sessions() with { Time = Time.Clock, RequiredSchemes = required },
+        ProbeSettings.Sessions with { RequiredSchemes = required }, TestServices.Sessions(Time.Clock),
         new SessionNeighbours(TestActor, _replica), new Connect(0, [], 4000, 0), _connection, 7,
         new SessionOpening(Admission.OpenLocal, SessionId, []), Identities.None));
 

@@ -246,7 +246,7 @@ public class HeldConnectionTests : ActorTest
     private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
 
     private void Start(Admission how, int timeoutMs = 4000, long seen = 0) => _session = Here(SessionActor.Props(
-        new SessionSettings(1, 2000, 4000, 40_000) { Time = _time.Clock, HoldMs = 2000, LocalSessionsUpgrade = true },
+        new(1, 2000, 4000, 40_000) { HoldMs = 2000, LocalSessionsUpgrade = true }, TestServices.Sessions(_time.Clock),
         new SessionNeighbours(_peer, _replica), new Connect(0, [], timeoutMs, seen), _client, Connection,
         new SessionOpening(how, SessionId, []), Identities.None));
 

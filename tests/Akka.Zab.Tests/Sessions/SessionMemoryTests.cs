@@ -17,6 +17,7 @@ public sealed class SessionMemoryTests : ActorTest
 
     private readonly TestProbe _replica, _peer, _client;
     private SessionSettings _settings = new(1, 2000, 4000, 3_600_000) { HoldMs = 600_000 };
+    private SessionServices _services = TestServices.Sessions(TimeProvider.System);
 
     public SessionMemoryTests() =>
         (_replica, _peer, _client) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
@@ -64,7 +65,7 @@ public sealed class SessionMemoryTests : ActorTest
 
         if (isEnded) Assert.Equal(DisconnectReason.MessageLost, _client.ExpectMsg<Disconnected>().Reason);
         else Assert.Equal(1000, _client.ExpectMsg<ClientOutputs>().Outputs.Length);
-        Assert.Equal(0, _settings.Outputs.Used);
+        Assert.Equal(0, _services.Outputs.Used);
     }
 
     [Fact]
@@ -72,7 +73,7 @@ public sealed class SessionMemoryTests : ActorTest
     {
         var link = new ClientLink(1, ClientMessageRegistry.For(Sys), 1 << 20, 1 << 20);
         var sink = new CertifiedSink(new RemoteSink(_client, ActorRefs.Nobody, link, 1 << 20), static () => true);
-        _settings = _settings with { Outputs = new OutputBudget(1 << 20), AkkaWindow = 1 << 16 };
+        (_settings, _services) = (_settings with { AkkaWindow = 1 << 16 }, _services with { Outputs = new(1 << 20) });
         var session = Connect(sink);
         var path = new string('p', 50_000);
 
@@ -99,7 +100,7 @@ public sealed class SessionMemoryTests : ActorTest
     [Fact]
     public void Watches_in_flight_may_exceed_the_window_but_not_the_budget_of_all_connections()
     {
-        _settings = _settings with { AkkaRestores = new InFlightBudget(20 << 20) };
+        _services = _services with { AkkaRestores = new InFlightBudget(20 << 20) };
         var (first, second) = (ConnectRemote(), ConnectRemote());
         var mebibyte = new SetWatches(0, [], [.. Enumerable.Repeat(new string('/', 496), 1024)], []);
 
@@ -117,7 +118,7 @@ public sealed class SessionMemoryTests : ActorTest
     [Fact]
     public void A_connection_that_ends_releases_its_watches_in_flight()
     {
-        _settings = _settings with { AkkaRestores = new InFlightBudget(20 << 20) };
+        _services = _services with { AkkaRestores = new InFlightBudget(20 << 20) };
         var (first, second) = (ConnectRemote(), ConnectRemote());
         var mebibyte = new SetWatches(0, [], [.. Enumerable.Repeat(new string('/', 496), 1024)], []);
         SendRemote(first, 1, mebibyte, count: 19);
@@ -146,7 +147,7 @@ public sealed class SessionMemoryTests : ActorTest
     {
         var secret = new byte[16];
         var session = CreateTestProbe().ChildActorOf(SessionActor.Props(
-            _settings, new SessionNeighbours(_peer, _replica), new Connect(0, [], _settings.MaxTimeoutMs, 0),
+            _settings, _services, new SessionNeighbours(_peer, _replica), new Connect(0, [], _settings.MaxTimeoutMs, 0),
             sink ?? new ActorSink(_client, TestActor), connection: 7,
             new SessionOpening(Admission.Open, SessionId, secret), Identities.None));
         _replica.ExpectMsg<AttachSession>();

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Tests.Settings;
@@ -16,17 +17,18 @@ public class MemorySettingsTests
     [Fact]
     public void The_limits_of_clients_follow_the_memory()
     {
-        var sessions = Read("memory.available = 192MiB").Sessions;
+        var settings = Read("memory.available = 192MiB");
+        var (sessions, outputs) = (settings.Sessions, Wiring.Outputs(settings));
         Assert.Equal((6144, 49_152), (sessions.MaxAkkaConnections, sessions.MaxSessions));
 
         // The tree has 36 MiB, waiting output 32 MiB, and the watches 72 MiB.
-        var reader = new OutputBudget.Account(sessions.Outputs, static () => { });
+        var reader = new OutputBudget.Account(outputs, static () => { });
         reader.Add([new(1, 1, new DataReply(new byte[68 << 20], default))]);
-        Assert.NotEqual(0, sessions.Outputs.Used);
+        Assert.NotEqual(0, outputs.Used);
         reader.Add([new(2, 1, new DataReply(new byte[1000], default))]);
-        Assert.Equal(0, sessions.Outputs.Used);
+        Assert.Equal(0, outputs.Used);
 
-        var restores = new InFlightBudget.Account(sessions.AkkaRestores!);
+        var restores = new InFlightBudget.Account(Wiring.AkkaRestores(settings));
         var mebibyte = new SetWatches(0, [.. Enumerable.Repeat(new string('/', 496), 1024)], [], []);
         for (var i = 1; i <= 72; i++)
         {

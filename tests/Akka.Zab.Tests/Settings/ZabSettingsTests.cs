@@ -1,9 +1,24 @@
+using System.Reflection;
 using Akka.Configuration;
+using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Settings;
 
 public class ZabSettingsTests
 {
+    [Fact]
+    public void Settings_hold_only_values()
+    {
+        Type[] immutable = [typeof(string), typeof(Actor.Address), typeof(SaslSettings), typeof(ServerSecrets)];
+        Assert.Empty(ServicesIn(typeof(ZabSettings)));
+
+        IEnumerable<Type> ServicesIn(Type type) =>
+            type.IsValueType || immutable.Contains(type) ? []
+            : type.Name.Contains("IReadOnly") ? type.GenericTypeArguments.SelectMany(ServicesIn)
+            : type.GetMethod("<Clone>$") is null ? [type]
+            : type.GetRuntimeFields().Where(one => !one.IsStatic).SelectMany(one => ServicesIn(one.FieldType));
+    }
+
     [Fact]
     public void Without_any_setting_it_is_a_server_by_itself()
     {

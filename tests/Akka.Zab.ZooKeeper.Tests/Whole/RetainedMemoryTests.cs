@@ -32,7 +32,7 @@ public sealed class RetainedMemoryTests
     {
         const int Lists = 200;
         await using var server = await OneServer.StartAsync(Memory);
-        var budget = Zab.Get(server.System).Settings.Sessions.Outputs;
+        var budget = Zab.Get(server.System).Outputs;
         using var writer = await server.ConnectAsync(LongTimeoutMs);
         using var oldest = await server.ConnectAsync(LongTimeoutMs);
         using var second = await server.ConnectAsync(LongTimeoutMs);

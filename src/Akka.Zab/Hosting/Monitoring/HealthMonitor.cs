@@ -19,11 +19,12 @@ internal sealed class HealthMonitor
     private volatile ServerProbes? _probes;
     private volatile Diagnosed? _last;
 
-    public HealthMonitor(ExtendedActorSystem system, ZabSettings settings, MemberArchives archives)
+    public HealthMonitor(
+        ExtendedActorSystem system, ZabSettings settings, MemberArchives archives, Func<bool> isOnlyWriter)
     {
         (_system, _log) = (system, Logging.GetLogger(system, nameof(Diagnosis)));
-        _isInProcess = settings.InProcessPeers is not null;
-        Local = new LocalHealth(system, settings, archives, Pauses);
+        _isInProcess = InProcessEnsembleSetup.Of(system) is not null;
+        Local = new LocalHealth(system, settings, archives, Pauses, isOnlyWriter);
     }
 
     public PauseMonitor Pauses { get; } = new(TimeProvider.System);
@@ -101,7 +102,7 @@ internal sealed class HealthMonitor
     private async Task WatchAsync(MemberActors actors, Task stopped)
     {
         Local.Peers = actors.Directory;
-        _probes = new ServerProbes(_system, actors.Directory!, Pauses);
+        _probes = new ServerProbes(_system, actors.Directory, Pauses);
         _system.SystemActorOf(_probes.ListenerProps, "zab-contacts");
         var warnings = new LimitedLog(_log, TimeProvider.System);
         var findings = new DiagnosisLog(warnings);

@@ -8,7 +8,7 @@ namespace Akka.Zab.Hosting;
 
 /// <summary>Collects what a server knows of its own process, storage and upkeep. Thread-safe.</summary>
 internal sealed class LocalHealth(
-    ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses)
+    ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses, Func<bool> isOnlyWriter)
 {
     private static readonly TimeSpan SlownessLifetime = TimeSpan.FromSeconds(10);
     private static readonly TimeProvider Time = TimeProvider.System;
@@ -119,7 +119,7 @@ internal sealed class LocalHealth(
         Waiting = peer.JournalWaitsFor,
         MayCatchUp = peer.JournalStalledFor is null && peer.JournalWaitsFor <= settings.Peer.SyncTimeout,
         HasDatabase = settings.Journal.IsPostgres,
-        IsLockOverdue = settings.History.IsOnlyWriter?.Invoke() == false,
+        IsLockOverdue = !isOnlyWriter(),
         IsDiskFull = _isDiskFull,
         SlowWrite = _slowness is { } slow && Time.GetElapsedTime(slow.At) < SlownessLifetime ? slow.Took : null,
     };

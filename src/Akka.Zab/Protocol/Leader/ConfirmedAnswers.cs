@@ -140,7 +140,7 @@ internal sealed class ConfirmedAnswers(
     /// <summary>Nobody tells the only voter of a successor, so its journal's lock stands in for a quorum.</summary>
     private bool MayBeReplaced()
     {
-        var isInDoubt = Context.IsOnlyWriter?.Invoke() == false && membership.IsReachedBy(new ServerSet(Self));
+        var isInDoubt = !Context.IsOnlyWriter() && membership.IsReachedBy(new ServerSet(Self));
         if (isInDoubt && !wasInDoubt)
         {
             Log.Warning(

@@ -15,7 +15,7 @@ internal sealed class MissingFileGuard(PeerHost host, Membership membership) : P
 
     /// <summary>Looks for the files before each batch, if this server is a quorum by itself.</summary>
     public void Check() =>
-        _loss = membership.IsReachedBy(new ServerSet(Self)) ? Context.FindMissingDatabase?.Invoke() : null;
+        _loss = membership.IsReachedBy(new ServerSet(Self)) ? Context.FindMissingDatabase() : null;
 
     /// <summary>Replaces a write by its refusal, and returns true, if it would be lost.</summary>
     public bool TryRefuse(ref OriginWrite write)
