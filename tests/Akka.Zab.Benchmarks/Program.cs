@@ -26,12 +26,14 @@ const string usage = """
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
       stores [ROUNDS=5]                          writes on SQLite and PostgreSQL, with our plug-ins and unmodified ones
-      backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
+      backup [ZNODES...]                         time and memory of zab restore, backup, verify, export and import;
+                                                 a million znodes by default
       migrate [ZNODES...]                        time and memory of zab migrate to-zookeeper and from-files; a million by default
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       follow [SECS=2]                            the delay and cost of one update for Follow, beside Curator's cache
+      singleton [ROUNDS=3]                       round trips through the singleton's proxy, beside Akka.NET's
       leases [COUNT=1000]                        the time for that many leases to change their owner
       lock-names [PER-SECOND=2000] [MINUTES=2]   the tree's size and a bystander's writes, with a lock for each order
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
@@ -73,6 +75,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["follow", .. var rest] when rest.Length <= 1:
             await InFolderAsync(work => FollowRun.RunAsync(Number(rest, 0, 2), work));
+            return 0;
+        case ["singleton", .. var rest] when rest.Length <= 1:
+            await SingletonBenchmark.RunAsync(Number(rest, 0, 3));
             return 0;
         case ["leases", .. var rest] when rest.Length <= 1:
             await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));

@@ -6,8 +6,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Benchmarks.Backups;
 
 /// <summary>
-/// The time and memory of <c>zab restore</c>, <c>zab backup</c> and <c>zab verify</c>, from process start to exit, and what the
-/// clients of a standalone server notice of a backup.
+/// The time and memory of <c>zab restore</c>, <c>backup</c>, <c>verify</c>, <c>export</c> and <c>import</c>, from
+/// process start to exit, and what the clients of a standalone server notice of a backup.
 /// </summary>
 internal static class BackupRun
 {
@@ -72,6 +72,25 @@ internal static class BackupRun
         var copy = Path.Combine(work, "servers", "copy");
         var replay = await MeasureAsync("restore", Path.Combine(data, "history"), "--config", config, "--data", copy);
         Print("restore FOLDER", replay, $"{(replay.Peak - tree) >> 20} MiB beyond the tree");
+
+        server.Launch(1);
+        await server.ServesAsync(1);
+        await server.WhenIdleAsync();
+        var export = Path.Combine(work, $"{znodes}.json");
+        await CountRequestsAsync("export", "/", "-o", export);
+        await CountRequestsAsync("import", export, "--to", "/copy");
+        await using var reader = await ZabClient.ConnectAsync(server.Hosts);
+        if (await reader.GetAllChildrenNumberAsync("/copy") is var imported && imported < znodes)
+            throw new InvalidOperationException($"zab import has written {imported} of {znodes} znodes.");
+
+        async Task CountRequestsAsync(params string[] arguments)
+        {
+            var before = await RequestsAsync();
+            var result = await MeasureAsync([.. arguments, "--servers", server.Hosts]);
+            Print(arguments[0], result, $"{await RequestsAsync() - before:n0} requests");
+        }
+
+        Task<long> RequestsAsync() => Mntr.ReadAsync(server.Endpoint(1), "zk_packets_received");
 
         void Print(string command, (TimeSpan Time, long Peak) result, string notes) =>
             Console.WriteLine($"| {znodes:n0} | {command} | {result.Time.TotalSeconds:f2} | {result.Peak >> 20} | {notes} |");

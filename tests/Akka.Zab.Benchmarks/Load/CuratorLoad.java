@@ -6,15 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
-import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
-import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.curator.retry.RetryOneTime;
 
 /**
- * Contends for one InterProcessMutex or DistributedAtomicLong. Each input line is "mutex|counter SECONDS HOST:PORT...",
- * with one address for each client. It is answered with the operations per second, and the mean milliseconds of an
- * acquisition or an add.
+ * Contends for one InterProcessMutex. Each input line is "NAME SECONDS HOST:PORT...", with the lock's name and one
+ * address for each client. It is answered with the acquisitions per second, and their mean milliseconds.
  */
 public class CuratorLoad {
     public static void main(String[] args) {
@@ -37,23 +34,19 @@ public class CuratorLoad {
             clients.add(client);
         }
         var done = new AtomicInteger();
-        var isMutex = words[0].equals("mutex");
         var waited = new AtomicLong();
         var start = System.nanoTime();
         var duration = Double.parseDouble(words[1]) * 1e9;
         var contenders = new ArrayList<Callable<Void>>();
         for (var client : clients) {
             contenders.add(() -> {
-                var mutex = new InterProcessMutex(client, "/mutex");
-                // Short random pauses after a conflict give more adds than immediate retries.
-                var counter = new DistributedAtomicLong(client, "/counter", new ExponentialBackoffRetry(2, 20, 32));
+                var mutex = new InterProcessMutex(client, "/" + words[0]);
                 while (System.nanoTime() - start < duration) {
                     var asked = System.nanoTime();
-                    if (isMutex) mutex.acquire();
-                    else if (!counter.increment().succeeded()) continue;
+                    mutex.acquire();
                     waited.addAndGet(System.nanoTime() - asked);
                     done.incrementAndGet();
-                    if (isMutex) mutex.release();
+                    mutex.release();
                 }
                 return null;
             });

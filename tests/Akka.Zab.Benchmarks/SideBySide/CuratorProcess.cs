@@ -16,19 +16,19 @@ internal sealed class CuratorProcess(string program = "CuratorLoad.java") : IDis
     /// <summary>The process, once it has started.</summary>
     public IReadOnlyList<int> Processes => _java is null ? [] : [_java.Id];
 
-    /// <summary>Returns the operations per second and their mean time, with one client for each host.</summary>
-    public async Task<(double PerSecond, double Ms)> MeasureAsync(string load, string[] hosts, double seconds)
+    /// <summary>Returns a lock's acquisitions per second and their mean time, with one client for each host.</summary>
+    public async Task<(double PerSecond, double Ms)> MeasureAsync(string name, string[] hosts, double seconds)
     {
-        var answer = await RunAsync(FormattableString.Invariant($"{load} {seconds} {string.Join(' ', hosts)}"));
+        var answer = await RunAsync(FormattableString.Invariant($"{name} {seconds} {string.Join(' ', hosts)}"));
         return (answer[0], answer[1]);
     }
 
     /// <summary>Sends the program a line, and returns the numbers of its answer.</summary>
     public async Task<double[]> RunAsync(string request)
     {
-        _java ??= Start();
-        await _java.StandardInput.WriteLineAsync(request);
-        return await _java.StandardOutput.ReadLineAsync() is { } answer
+        var java = Start();
+        await java.StandardInput.WriteLineAsync(request);
+        return await java.StandardOutput.ReadLineAsync() is { } answer
             ? [.. answer.Split(' ').Select(static number => double.Parse(number, CultureInfo.InvariantCulture))]
             : throw new InvalidOperationException(
                 "Curator has exited. It needs a JDK, and its jars in ZK_CLASSPATH or from libcurator-recipes-java.");
@@ -40,11 +40,12 @@ internal sealed class CuratorProcess(string program = "CuratorLoad.java") : IDis
         _java?.Dispose();
     }
 
-    private Process Start()
+    /// <summary>Starts the program, unless it has been started.</summary>
+    public Process Start()
     {
         var jars = DebianJars.Select(jar => $"/usr/share/java/{jar}.jar").Prepend(ZooKeeperEnsemble.ClassPath);
         var source = Path.Combine(LoadTools.Sources, program);
         var java = new Command(ZooKeeperProcess.Java, "-cp", string.Join(':', jars), source) { InheritsErrors = true };
-        return java.Start();
+        return _java ??= java.Start();
     }
 }

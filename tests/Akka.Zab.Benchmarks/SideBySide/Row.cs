@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Zab.Benchmarks.Fleets;
+using Akka.Zab.Benchmarks.Recipes;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
@@ -49,7 +50,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         .. DelayedWrites.Cases.Select(static one => one.Row),
         new(MutexHandOffs.Key, "hand-offs of ZabMutex or Curator, 1 ms round trip, per second", true, Part.Delay),
         new(MutexHandOffs.FreeKey, "a free ZabMutex or Curator lock, 2 ms to the server, mean ms", false, Part.Delay),
-        .. CounterRows.Rows,
+        .. RecipeRows.Rows,
         Time("p999-set", "one set at a time, p99.9 ms", Part.Tail),
         Time("max-set", "one set at a time, maximum ms", Part.Tail),
         Time("p999-after-kills", "one set at a time after three leader kills, p99.9 ms", Part.Tail),
@@ -127,8 +128,8 @@ internal enum Part
     /// <summary>Writes with a delay between the servers.</summary>
     Delay,
 
-    /// <summary>Concurrent adds to one counter.</summary>
-    Counter,
+    /// <summary>Recipes, discovery and the client actor, beside Curator.</summary>
+    Recipes,
 
     /// <summary>The slowest of many single writes.</summary>
     Tail,

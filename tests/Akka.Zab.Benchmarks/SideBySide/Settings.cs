@@ -64,7 +64,8 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
 {
     /// <summary>True if a server or a load generator has caused the exception.</summary>
     public static bool IsFailedLoad(Exception e) => e is InvalidOperationException or IOException or KeyNotFoundException
-        or InvalidDataException or OperationCanceledException or System.Net.Sockets.SocketException;
+        or InvalidDataException or OperationCanceledException or System.Net.Sockets.SocketException
+        or TimeoutException or Client.ZabException;
 
     /// <summary>Other processes that generate load, and have a JIT compiler.</summary>
     public IReadOnlyList<int> Clients { get; init; } = [];

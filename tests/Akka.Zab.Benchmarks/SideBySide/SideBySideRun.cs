@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Fleets;
+using Akka.Zab.Benchmarks.Recipes;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
@@ -65,8 +66,8 @@ internal static class SideBySideRun
             foreach (var round in Rounds(Part.Tls))
                 await RoundAsync(SecuredRows.StartAsync, SecuredRows.RunAsync, round);
             await DelayedWrites.RunAsync(Measuring(Part.Delay), settings, tools);
-            foreach (var round in Rounds(Part.Counter))
-                await RoundAsync(CounterRows.StartAsync, CounterRows.RunAsync, round);
+            foreach (var round in Rounds(Part.Recipes))
+                await RoundAsync(RecipeRows.StartAsync, RecipeRows.RunAsync, round);
             foreach (var round in Rounds(Part.Tail))
                 await EachAsync(TailLatency.RunAsync, round);
             foreach (var round in Rounds(Part.Connections))
@@ -128,7 +129,7 @@ internal static class SideBySideRun
 
     /// <summary>The rows that TUNED_ROWS names, except memory: the tuned ZooKeeper has a fixed heap.</summary>
     private static IEnumerable<Row> TunedRows() =>
-        Select((Environment.GetEnvironmentVariable("TUNED_ROWS") ?? "readme,rounds,tls,counter")
+        Select((Environment.GetEnvironmentVariable("TUNED_ROWS") ?? "readme,rounds,tls,recipes")
             .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
             .Where(static row => !row.IsMemory);
 

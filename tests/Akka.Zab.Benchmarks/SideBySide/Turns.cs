@@ -15,14 +15,25 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(15);
 
+    private readonly Dictionary<Ensemble, TimeSpan> _retried = [];
+
     private int taken;
+    private int _rows;
+
+    /// <summary>
+    /// How long each system may spend on repeated turns, for each row; null for no limit. Later rows get what is left.
+    /// </summary>
+    public TimeSpan? RetryTimePerRow { get; init; }
 
     /// <summary>Measures each system as often as the settings say, and adds the results to the samples.</summary>
     /// <param name="key">The row.</param>
     /// <param name="measure">One measurement, which returns a result for this row and possibly for others.</param>
-    public Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure) =>
-        AlternateAsync(
+    public Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
+    {
+        _rows++;
+        return AlternateAsync(
             [.. benches.Where(bench => bench.Settings.Wants(key))], key, (bench, _) => TakeAsync(bench, key, measure));
+    }
 
     /// <summary>Gives each running system its turns, numbered from 1, without repeating any.</summary>
     public Task EachAsync(string what, Func<Bench, int, Task> take) =>
@@ -56,9 +67,10 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
         for (var attempt = 1; ; attempt++)
         {
             using var compilers = bench.MeasureCompilers();
+            var watch = Stopwatch.StartNew();
             var results = await measure(bench);
             var isJitBusy = compilers.WereBusy();
-            if (isJitBusy && attempt < settings.Attempts)
+            if (isJitBusy && attempt < settings.Attempts && TrySpend(bench.Ensemble, watch.Elapsed))
                 continue;
             if (attempt > 1)
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}");
@@ -66,6 +78,14 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
                 bench.Samples.Add(bench.Ensemble.Name, row, value, isJitBusy);
             return;
         }
+    }
+
+    private bool TrySpend(Ensemble system, TimeSpan attempt)
+    {
+        var retried = _retried.GetValueOrDefault(system) + attempt;
+        if (retried > RetryTimePerRow * _rows) return false;
+        _retried[system] = retried;
+        return true;
     }
 
     /// <summary>Waits for the previous system to finish its snapshot, GC or compilation.</summary>
