@@ -19,7 +19,7 @@ internal sealed record EnsembleEvent(DateTimeOffset At, string What, string More
             new(end.At, $"Server {end.Server}, the leader, was lost", ": it crashed or is unreachable.", IsMajor: true),
         { Kind: PeerEventKind.LeaderStopping } =>
             new(end.At, $"Server {end.Server} stepped down", " without a successor, to shut down.", IsMajor: true),
-        _ when end.Server == self => new(end.At, $"Server {self} stepped down", $": {end.Reason.Split(": ", 2)[^1]}.", IsMajor: true),
+        _ when end.Server == self => new(end.At, $"Server {self} stepped down", $": {end.Reason}.", IsMajor: true),
         _ => new(end.At, $"Server {self} stopped following server {end.Server}", $": {end.Reason}."),
     };
 

@@ -30,7 +30,7 @@ internal enum PeerEventKind
 /// <param name="Server">The server that it concerns.</param>
 /// <param name="Epoch">The epoch, when service starts.</param>
 /// <param name="Successor">In a leadership transfer, the server that the leader named; otherwise 0.</param>
-/// <param name="Reason">Why service ended, as in the log.</param>
+/// <param name="Reason">Why service ended.</param>
 internal sealed record PeerEvent(DateTimeOffset At, PeerEventKind Kind, int Server, int Epoch = 0, int Successor = 0, string Reason = "");
 
 /// <summary>Keeps a peer's latest observations for the console, whose polls cannot tell their causes or their order.</summary>

@@ -14,7 +14,7 @@ internal static class FailoverRules
     public static IEnumerable<Rule> All =>
     [
         new("stops and crashes do not add up", StopsDoNotAddUp,
-            Rule.OnWire<LinkBroken>(static broken => broken with { Reason = "this server steps down" })),
+            Rule.OnWire<LinkBroken>(static broken => broken with { Code = LinkEnd.Other })),
         new("necessary elections do not add up", FailuresDoNotAddUp, Rule.Every(100, static server =>
             Array.ForEach([1, 2, 3], other => server.Peer!.Backoff.OnJoin(other, TimeSpan.Zero)))),
         new("a dead session keeps the back-off", DeadSessionKeepsBackoff,

@@ -162,7 +162,7 @@ public class LeadingReconfigTests : LeaderTest
 
         Acknowledge(1, write);
 
-        Assert.Equal(1, Next<LinkBroken>(1).Successor);
+        Assert.True(Next<LinkBroken>(1) is { Successor: 1, Code: LinkEnd.TransferRequested });
         AssertLooking();
         // It votes for its heir itself.
         Assert.Equal(new Vote(1, write, 1), Next<Notification>(2).Vote);

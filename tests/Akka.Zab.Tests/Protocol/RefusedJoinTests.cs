@@ -6,12 +6,10 @@ namespace Akka.Zab.Tests.Protocol;
 
 public class RefusedJoinTests : FollowerTest
 {
-    public static TheoryData<string> Refusals =>
-        [LinkBroken.NotMember(1), LinkBroken.OtherEnsemble(1), LinkBroken.OtherVersion(1, 0, 0)];
-
     [Theory]
-    [MemberData(nameof(Refusals))]
-    public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first(string reason)
+    [InlineData("any text", (int)LinkEnd.JoinRefused)]
+    [InlineData("server 1 is not a member of the ensemble", (int)LinkEnd.Unstated)]
+    public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first(string reason, int code)
     {
         var log = CreateTestProbe();
         Sys.EventStream.SetLogLevel(LogLevel.InfoLevel);
@@ -20,7 +18,7 @@ public class RefusedJoinTests : FollowerTest
 
         for (var i = 0; i < 10; i++)
         {
-            Send(new LinkBroken(link, reason));
+            Send(new LinkBroken(link, reason, Code: (LinkEnd)code));
             Announce(Leader, follower: 2);
             Assert.Empty(Told(Leader).OfType<FollowerInfo>());
 
@@ -39,7 +37,7 @@ public class RefusedJoinTests : FollowerTest
     {
         Elect();
 
-        Send(new LinkBroken(link, isRefused ? LinkBroken.NotMember(1) : "this server does not lead"));
+        Send(new LinkBroken(link, "server 1 is mentioned", Code: isRefused ? LinkEnd.JoinRefused : LinkEnd.Other));
         Announce(leader, follower);
 
         Assert.Single(Told(leader).OfType<FollowerInfo>());

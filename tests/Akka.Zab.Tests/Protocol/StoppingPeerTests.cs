@@ -24,8 +24,8 @@ public class StoppingPeerTests : LeaderTest
         Acknowledge(1, write);
 
         ExpectMsg(new LeadIsLeft(1));
-        var broken = Next<LinkBroken>(2);
-        Assert.Equal((1, "this server stops"), (broken.Successor, broken.Reason));
+        Assert.Equal(new LinkBroken(Link(2), "this server stops", 1, LinkEnd.LeaderStopping), Next<LinkBroken>(2));
+        Assert.StartsWith("is about to stop", Status().Events[^1].Reason);
         AssertLooking();
     }
 
