@@ -5,6 +5,12 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli;
 
+/// <summary>A line about the effect of a jump.</summary>
+internal sealed record JumpNote(string Text, bool IsWarning = false)
+{
+    public override string ToString() => IsWarning ? $"warning: {Text}" : Text;
+}
+
 /// <summary>The options of <c>zab restore</c> and <c>zab begin</c> that skip ahead of lost transactions.</summary>
 internal sealed class JumpOptions
 {
@@ -26,27 +32,27 @@ internal sealed class JumpOptions
     /// <summary>Says what the jump protects and what it does not.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="skipped">The last epoch that is skipped.</param>
-    public IEnumerable<string> Notes(ParseResult parsed, int skipped)
+    public IEnumerable<JumpNote> Notes(ParseResult parsed, int skipped)
     {
         var jump = Read(parsed);
         var start = $"{Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1})";
         yield return jump.Epochs == 0
-            ? $"warning: no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, "
-                + "and may repeat those of the lost transactions."
-            : $"Zxids, and so fencing tokens and ZabIds, continue above {start}.";
+            ? new($"no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, "
+                + "and may repeat those of the lost transactions.", IsWarning: true)
+            : new($"Zxids, and so fencing tokens and ZabIds, continue above {start}.");
         if (jump.Epochs > 0)
         {
-            yield return "They exceed those of the lost transactions only if the ensemble has used "
-                + $"at most {jump.Epochs} more epochs than this data.";
+            yield return new("They exceed those of the lost transactions only if the ensemble has used "
+                + $"at most {jump.Epochs} more epochs than this data.");
         }
         if (jump.Epochs is null && EpochClock.Doubt(skipped, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) is { } why)
         {
-            yield return $"warning: {why} "
-                + "If this backup was restored before, start over with a larger --epoch-jump than the last time.";
+            yield return new($"{why} If this backup was restored before, start over with a larger --epoch-jump than "
+                + "the last time.", IsWarning: true);
         }
-        yield return jump.SequenceNumbers == 0
+        yield return new(jump.SequenceNumbers == 0
             ? "Sequential znodes may repeat numbers of the lost transactions; --sequence-jump prevents that."
-            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.";
+            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.");
     }
 
     public static Option<int?> Count(string name, string description)

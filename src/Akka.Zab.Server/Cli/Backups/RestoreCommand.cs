@@ -117,7 +117,7 @@ internal sealed class RestoreCommand
         return backup;
     }
 
-    private static void Print(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, IEnumerable<string> notes)
+    private static void Print(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, IEnumerable<JumpNote> notes)
     {
         var tree = backup.Tree;
         Console.WriteLine(
@@ -132,10 +132,9 @@ internal sealed class RestoreCommand
     }
 
     private static void PrintJson(
-        LoadedBackup backup, HistoryPoint? at, TimeSpan offset, int skipped, IEnumerable<string> notes)
+        LoadedBackup backup, HistoryPoint? at, TimeSpan offset, int skipped, IEnumerable<JumpNote> notes)
     {
-        const string prefix = "warning: ";
-        var warnings = notes.Where(note => note.StartsWith(prefix, StringComparison.Ordinal)).Select(note => note[prefix.Length..]);
+        var warnings = notes.Where(static note => note.IsWarning).Select(static note => note.Text);
         JsonOutput.Print(new JsonObject
         {
             ["source"] = backup.Source,
