@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Server;
 
@@ -7,7 +8,10 @@ namespace Akka.Zab.Server;
 internal static class Refusals
 {
     /// <summary>Returns the message of the most informative inner exception, as a sentence.</summary>
-    public static string Sentence(Exception exception)
+    public static string Sentence(Exception exception) => Problem(exception).Text;
+
+    /// <summary>Returns that sentence, with the settings that it is about.</summary>
+    public static SettingProblem Problem(Exception exception)
     {
         var cause = exception;
         for (var inner = exception; inner is not null; inner = Inner(inner))
@@ -16,7 +20,7 @@ internal static class Refusals
             if (inner is RefusedException or ConfigurationException or IOException) break;
         }
         var message = cause.Message.ReplaceLineEndings(" ").Trim();
-        return message is [.., '.' or '?'] ? message : message + ".";
+        return SettingProblem.Of(cause) with { Text = message is [.., '.' or '?'] ? message : message + "." };
     }
 
     /// <summary>Returns the bind error behind an exception; null if it has another cause.</summary>

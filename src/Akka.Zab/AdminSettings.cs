@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
 
@@ -58,11 +57,10 @@ internal sealed record AdminSettings(
         foreach (var user in users)
         {
             if (user.AsSpan().Count(':') != 1 || user.StartsWith(':') || user.EndsWith(':'))
-                throw SettingsReader.WrongSecret(
-                    ZabSettings.Path, "admin.users", "a list of USER:HASH, as in an ACL of the scheme digest");
+                throw reader.WrongSecret("admin.users", "a list of USER:HASH, as in an ACL of the scheme digest");
             // An empty password usually comes from an unset variable, and must not grant access.
             if (user == DigestId.Of(Encoding.UTF8.GetBytes(user[..(user.IndexOf(':') + 1)])))
-                throw new ConfigurationException($"{ZabSettings.Path}.admin.users has the hash of an empty password.");
+                throw reader.Error("admin.users", "has the hash of an empty password");
         }
         return users;
     }

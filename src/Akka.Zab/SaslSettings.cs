@@ -67,26 +67,23 @@ internal sealed class SaslSettings
         var value = given.GetValue(Key);
         // On Akka.NET an empty list says that it is none.
         if (!value.IsArray() && (value.IsString() || value.IsObject()))
-            throw new ConfigurationException($"{FullKey} must be a list of {{ name, password }} or {{ name, hash }}.");
+            throw SettingProblem.Error(FullKey, "must be a list of { name, password } or { name, hash }");
         var entries = value.GetArray();
         for (var i = 0; i < entries.Count; i++)
         {
-            var where = $"Entry {i + 1} of {FullKey}";
-            if (!entries[i].IsObject())
-                throw new ConfigurationException($"{where} must be {{ name, password }} or {{ name, hash }}.");
+            var where = new SettingProblem($"Entry {i + 1} of {FullKey}", FullKey) { Entry = i + 1 };
+            if (!entries[i].IsObject()) throw Error(where, "must be { name, password } or { name, hash }");
             var items = entries[i].GetObject().Items;
             foreach (var key in items.Keys)
                 if (key is not ("name" or "password" or "hash"))
-                    throw new ConfigurationException($"{where} has \"{key}\", but only name, password and hash are known.");
+                    throw Error(where, $"has \"{key}\", but only name, password and hash are known");
             var name = Value("name") ?? "";
             var (password, hash) = (Value("password"), Value("hash"));
-            if (password is null == hash is null)
-                throw new ConfigurationException($"{where} must have either a password or a hash.");
-            if (password is { Length: 0 }) throw new ConfigurationException($"{where} has an empty password.");
+            if (password is null == hash is null) throw Error(where, "must have either a password or a hash");
+            if (password is { Length: 0 }) throw Error(where, "has an empty password");
             if (password is not null && VariableNames.IsIn(password))
-                throw new ConfigurationException(
-                    $"{where} has the name of a variable as its password, which anyone can guess. "
-                    + $"{VariableNames.Advice}.");
+                throw Error(where,
+                    $"has the name of a variable as its password, which anyone can guess. {VariableNames.Advice}");
             Add(hashes, name, password is null ? Parse(hash!) : DigestMd5.Hash(name, password), where);
 
             string? Value(string key) => items.TryGetValue(key, out var item) ? item.GetString() : null;
@@ -103,35 +100,36 @@ internal sealed class SaslSettings
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"{FullFileKey}: {file} cannot be read: {e.Message}", e);
+            throw SettingProblem.About(FullFileKey, $"{file} cannot be read: {e.Message}").ToException(e);
         }
         for (var i = 0; i < lines.Length; i++)
         {
             var line = lines[i].Trim();
             if (line.Length == 0 || line[0] == '#') continue;
-            var where = $"Line {i + 1} of {file}, {FullFileKey},";
+            var where = new SettingProblem($"Line {i + 1} of {file}, {FullFileKey},", FullFileKey);
             if (line.Split(':') is not [var name, var realm, var hash])
-                throw new ConfigurationException($"{where} must be USER:{DigestMd5.Realm}:HASH.");
-            if (realm != DigestMd5.Realm)
-                throw new ConfigurationException($"{where} must have the realm {DigestMd5.Realm}.");
+                throw Error(where, $"must be USER:{DigestMd5.Realm}:HASH");
+            if (realm != DigestMd5.Realm) throw Error(where, $"must have the realm {DigestMd5.Realm}");
             Add(hashes, name, Parse(hash), where);
         }
     }
 
-    private static void Add(Dictionary<string, byte[]> hashes, string name, byte[]? hash, string where)
+    private static void Add(Dictionary<string, byte[]> hashes, string name, byte[]? hash, SettingProblem where)
     {
         if (name.Length == 0 || name.AsSpan().ContainsAny(':', '"', '\\') || name.Any(char.IsControl)
             || !PrincipalName.IsValid(name))
         {
-            throw new ConfigurationException($"{where} must have a name without colons and quotation marks.");
+            throw Error(where, "must have a name without colons and quotation marks");
         }
         if (hash is null)
-            throw new ConfigurationException(
-                $"{where} must have a hash of 32 hexadecimal digits: the MD5 of USER:{DigestMd5.Realm}:PASSWORD.");
-        if (Secret.IsShown(hash, DigestMd5.Hash(name, "")))
-            throw new ConfigurationException($"{where} has the hash of an empty password.");
-        if (!hashes.TryAdd(name, hash)) throw new ConfigurationException($"{where} has the user {name}, who is there twice.");
+            throw Error(
+                where, $"must have a hash of 32 hexadecimal digits: the MD5 of USER:{DigestMd5.Realm}:PASSWORD");
+        if (Secret.IsShown(hash, DigestMd5.Hash(name, ""))) throw Error(where, "has the hash of an empty password");
+        if (!hashes.TryAdd(name, hash)) throw Error(where, $"has the user {name}, who is there twice");
     }
+
+    private static ConfigurationException Error(SettingProblem where, string rest) =>
+        (where with { Text = $"{where.Text} {rest}." }).ToException();
 
     private static byte[]? Parse(string hash) =>
         hash.Length == 32 && hash.All(char.IsAsciiHexDigit) ? Convert.FromHexString(hash) : null;

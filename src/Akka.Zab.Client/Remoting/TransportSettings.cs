@@ -70,7 +70,7 @@ internal sealed record TransportSettings
         var publicHostname = config.GetString("public-hostname", "");
         var publicPort = Number("public-port", 0);
         if (!"tcp".Equals(config.GetString("transport-protocol", "tcp"), StringComparison.OrdinalIgnoreCase))
-            throw new ConfigurationException($"{Path}.transport-protocol must be tcp.");
+            throw SettingProblem.Error($"{Path}.transport-protocol", "must be tcp");
         return new TransportSettings
         {
             Hostname = hostname,
@@ -82,8 +82,8 @@ internal sealed record TransportSettings
             {
                 "little-endian" => false,
                 "big-endian" => true,
-                var other => throw new ConfigurationException(
-                    $"{Path}.byte-order must be little-endian or big-endian, not {other}."),
+                var other => throw SettingProblem.Error(
+                    $"{Path}.byte-order", $"must be little-endian or big-endian, not {other}"),
             },
             Backlog = Number("backlog", 4096),
             KeepAlive = Flag("tcp-keepalive", true),
@@ -113,15 +113,15 @@ internal sealed record TransportSettings
             catch (Exception)
             {
                 // Akka.NET's exceptions differ by type of value, and do not name the key.
-                throw new ConfigurationException($"{Path}.{key} must be {expected}, not {config.GetString(key)}.");
+                throw SettingProblem.Error($"{Path}.{key}", $"must be {expected}, not {config.GetString(key)}");
             }
         }
     }
 
     private static int FrameLimit(long bytes) => bytes is >= SmallestFrameLimit and <= int.MaxValue / 2
         ? (int)bytes
-        : throw new ConfigurationException(
-            $"{Path}.maximum-frame-size must be from {SmallestFrameLimit}b to 1GiB, not {bytes}b.");
+        : throw SettingProblem.Error(
+            $"{Path}.maximum-frame-size", $"must be from {SmallestFrameLimit}b to 1GiB, not {bytes}b");
 
     private static int? Size(long? bytes) => bytes is > 0 and <= int.MaxValue ? (int)bytes.Value : null;
 }

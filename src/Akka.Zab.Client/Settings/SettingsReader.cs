@@ -26,12 +26,12 @@ internal sealed class SettingsReader(Config config, string section)
     public static Config SectionOf(Config system, string path) =>
         !system.HasPath(path) ? ConfigurationFactory.Empty
         : system.GetValue(path).IsObject() ? system.GetConfig(path)
-        : throw new ConfigurationException($"{path} is a section and cannot be set to a value.");
+        : throw NotASection(path);
 
     /// <summary>A text. Any text may be a secret, so an error does not show a list or section in its place.</summary>
     public string Text(string key) =>
         Read(key, "a string", value => value.GetString()) is { } text ? text
-        : throw (config.GetValue(key).IsString() ? Wrong(key, "a string") : WrongSecret(section, key, "a string"));
+        : throw (config.GetValue(key).IsString() ? Wrong(key, "a string") : WrongSecret(key, "a string"));
 
     public int Int(string key, int min, int max)
     {
@@ -116,19 +116,22 @@ internal sealed class SettingsReader(Config config, string section)
         if (!value.IsString())
         {
             return !value.IsObject() && value.GetStringList() is var texts && !texts.Contains(null!)
-                ? texts : throw WrongSecret(section, key, expected);
+                ? texts : throw WrongSecret(key, expected);
         }
         // Several in one text would be none of them.
         return value.GetString() is { Length: > 0 } only && only.AsSpan().IndexOfAny(", ;") < 0
-            ? [only] : throw WrongSecret(section, key, expected);
+            ? [only] : throw WrongSecret(key, expected);
     }
 
-    public Exception Wrong(string key, string expected, string? hint = null) => new ConfigurationException(
-        $"{section}.{key} must be {expected}, not {Shown(key)}{(hint is null ? "" : $": {hint}")}.");
+    public Exception Wrong(string key, string expected, string? hint = null, params string[] others) =>
+        Error(key, $"must be {expected}, not {Shown(key)}{(hint is null ? "" : $": {hint}")}", others);
 
     /// <summary>As <see cref="Wrong"/>, without showing the value.</summary>
-    public static Exception WrongSecret(string section, string key, string expected) =>
-        new ConfigurationException($"{section}.{key} must be {expected}.");
+    public Exception WrongSecret(string key, string expected) => Error(key, $"must be {expected}");
+
+    /// <summary>As <see cref="SettingProblem.Error"/>, with keys that are relative to the section.</summary>
+    public Exception Error(string key, string rest, params string[] others) =>
+        SettingProblem.Error($"{section}.{key}", rest, [.. others.Select(other => $"{section}.{other}")]);
 
     /// <summary>Whether a text can be the name or the address of a host.</summary>
     public static bool IsHost(string text) => Uri.CheckHostName(text) switch
@@ -168,8 +171,7 @@ internal sealed class SettingsReader(Config config, string section)
 
     private T Read<T>(string key, string expected, Func<Configuration.Hocon.HoconValue, T> read)
     {
-        if (!config.HasPath(key))
-            throw new ConfigurationException($"{section}.{key} is missing; it must be {expected}.");
+        if (!config.HasPath(key)) throw Error(key, $"is missing; it must be {expected}");
         try
         {
             return read(config.GetValue(key));
@@ -206,25 +208,22 @@ internal sealed class SettingsReader(Config config, string section)
     {
         foreach (var (key, value) in given.AsEnumerable())
         {
-            if (open.Contains(key))
+            var (name, isOpen) = ($"{path}.{key}", open.Contains(key));
+            if (!isOpen && !reference.HasPath(key))
             {
-                if (value.IsObject()) continue;
-                throw new ConfigurationException($"{path}.{key} is a section and cannot be set to a value.");
+                var meant = Suggestion.ForSetting(key, value.IsObject(), reference);
+                var end = meant is null ? "." : $"; did you mean {path}.{meant}?";
+                throw new SettingProblem($"{name} is not a setting of Akka.Zab{end}", name).ToException();
             }
-            if (!reference.HasPath(key))
-            {
-                throw new ConfigurationException(
-                    $"{path}.{key} is not a setting of Akka.Zab"
-                    + (Suggestion.ForSetting(key, value.IsObject(), reference) is { } meant ? $"; did you mean {path}.{meant}?" : "."));
-            }
-            var isSection = reference.GetValue(key).IsObject();
+            var isSection = isOpen || reference.GetValue(key).IsObject();
             if (isSection != value.IsObject())
-                throw new ConfigurationException(
-                    isSection ? $"{path}.{key} is a section and cannot be set to a value."
-                        : $"{path}.{key} is a single value, not a section.");
-            if (isSection) RefuseUnknownKeys(given.GetConfig(key), reference.GetConfig(key), $"{path}.{key}", []);
+                throw isSection ? NotASection(name) : SettingProblem.Error(name, "is a single value, not a section");
+            if (isSection && !isOpen) RefuseUnknownKeys(given.GetConfig(key), reference.GetConfig(key), name, []);
         }
     }
+
+    private static ConfigurationException NotASection(string key) =>
+        SettingProblem.Error(key, "is a section and cannot be set to a value");
 
     private static string Size(long bytes) => bytes switch
     {

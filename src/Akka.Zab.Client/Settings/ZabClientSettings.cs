@@ -139,8 +139,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
         for (var i = 0; i < credentials.Length; i++)
         {
             var colon = texts[i].IndexOf(':', StringComparison.Ordinal);
-            if (colon <= 0)
-                throw SettingsReader.WrongSecret(Path, "auth", "a list such as [\"digest:user:password\"]");
+            if (colon <= 0) throw reader.WrongSecret("auth", "a list such as [\"digest:user:password\"]");
             credentials[i] = new AddAuth(texts[i][..colon], Encoding.UTF8.GetBytes(texts[i][(colon + 1)..]));
         }
         return credentials;
@@ -162,7 +161,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
     {
         var (user, password) = (reader.Text("sasl.user"), reader.Text("sasl.password"));
         if (user.Length == 0 != (password.Length == 0))
-            throw SettingsReader.WrongSecret(Path, "sasl", "a user and a password, or neither");
+            throw reader.WrongSecret("sasl", "a user and a password, or neither");
         return user.Length == 0 ? null : new SaslCredentials(user, password);
     }
 

@@ -45,7 +45,7 @@ internal static class CertificateFiles
                 or ArgumentException or FormatException)
             {
                 var cause = skipped is null ? e.Message : $"{e.Message.TrimEnd('.')}; {skipped}";
-                throw new ConfigurationException($"{key}: {path} cannot be read: {cause}", e);
+                throw SettingProblem.About(key, $"{path} cannot be read: {cause}").ToException(e);
             }
         };
     }

@@ -96,8 +96,8 @@ internal sealed record TlsSettings
         {
             "local-machine" => StoreLocation.LocalMachine,
             "current-user" => StoreLocation.CurrentUser,
-            var other => throw new ConfigurationException(
-                $"{Path}.certificate.store-location must be local-machine or current-user, not {other}."),
+            var other => throw SettingProblem.Error(
+                $"{Path}.certificate.store-location", $"must be local-machine or current-user, not {other}"),
         };
         var store = certificate.GetString("store-name", "") is { Length: > 0 } name ? name : "My";
         var commonName = certificate.GetString("common-name", "");
@@ -151,8 +151,8 @@ internal sealed record TlsSettings
             store.Certificates.Find(X509FindType.FindByThumbprint, thumbprint, validOnly: false);
         return found.Count > 0
             ? new OwnCertificate(found[0], [])
-            : throw new ConfigurationException(
-                $"{Path}.certificate.thumbprint: the store {name} has no certificate \"{thumbprint}\".");
+            : throw SettingProblem.About($"{Path}.certificate.thumbprint",
+                $"the store {name} has no certificate \"{thumbprint}\".").ToException();
     }
 
     private static X509KeyStorageFlags Flag(string text) => text switch
@@ -163,8 +163,7 @@ internal sealed record TlsSettings
         "persist-key-set" => X509KeyStorageFlags.PersistKeySet,
         "user-key-set" => X509KeyStorageFlags.UserKeySet,
         "user-protected" => X509KeyStorageFlags.UserProtected,
-        _ => throw new ConfigurationException(
-            $"{Path}.certificate.flags: {text} is not one of default-key-set, exportable, machine-key-set, " +
-            "persist-key-set, user-key-set and user-protected."),
+        _ => throw SettingProblem.About($"{Path}.certificate.flags", $"{text} is not one of default-key-set, " +
+            "exportable, machine-key-set, persist-key-set, user-key-set and user-protected.").ToException(),
     };
 }

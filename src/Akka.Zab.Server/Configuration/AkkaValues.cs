@@ -14,14 +14,11 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
     private static readonly string[] _keywords =
         ["on", "off", "true", "false", "yes", "no", "auto", "infinite", "unlimited", "undefined"];
 
-    private readonly List<string> _problems = [];
-    private readonly List<string> _warnings = [];
-
     /// <summary>The errors, each with its location.</summary>
-    public IReadOnlyList<string> Problems => _problems;
+    public List<string> Problems { get; } = [];
 
     /// <summary>The settings that have no effect, each with its location.</summary>
-    public IReadOnlyList<string> Warnings => _warnings;
+    public List<string> Warnings { get; } = [];
 
     /// <summary>Returns the normalized settings.</summary>
     public SectionSetting Normalize(SectionSetting settings) => NormalizeSection(settings, []);
@@ -36,7 +33,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
                 ?? (path.Count == 0 && referred.Contains(name) ? null : MisplacedSettings.TooShallow(item, here));
             if (wrong is not null)
             {
-                _problems.Add($"{item.Location}: {wrong}");
+                Problems.Add($"{item.Location}: {wrong}");
                 continue;
             }
             // An empty string that repeats the default is omitted, because Akka.NET would treat it as a value.
@@ -54,14 +51,12 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
         var known = KnownSettings.Find(path);
         if (known is null && UnknownKeys.Explain(item, path) is { } unknown)
         {
-            // A typo in the transport's settings would open the wrong port or disable encryption, so it is an error.
-            if (path is ["akka", "zab", ..] || (path is ["akka", "remote", "dot-netty", "tcp", ..] && unknown.EndsWith('?')))
-                return Reject(item, unknown);
-            _warnings.Add($"{item.Location}: {unknown}");
+            if (unknown.IsError) return Reject(item, unknown.Text);
+            Warnings.Add($"{item.Location}: {unknown.Text}");
         }
         if (path[0] != "akka") return item;
         foreach (var type in TypeNames.Missing(item, path))
-            _warnings.Add($"{type.Location}: {string.Join('.', path)}: there is no type {type.Text} on this machine.");
+            Warnings.Add($"{type.Location}: {string.Join('.', path)}: there is no type {type.Text} on this machine.");
         if (path is ["akka", "cluster", "seed-nodes"] && AkkaRules.WrongSeedNode(item) is { } wrong)
             return Reject(wrong, path, $"must be a list of addresses such as \"akka.tcp://zab@server1:4051\", not {Shown(wrong.Text)}");
         return (item, known) switch
@@ -122,7 +117,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
 
     private TextSetting? Reject(Setting item, string sentence)
     {
-        _problems.Add($"{item.Location}: {sentence}");
+        Problems.Add($"{item.Location}: {sentence}");
         return null;
     }
 

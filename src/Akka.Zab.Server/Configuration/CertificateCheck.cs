@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.ZooKeeper.Connections;
 
@@ -163,12 +164,12 @@ internal sealed class CertificateCheck
     private T? Read<T>(string key, Func<byte[], T> parse) where T : class =>
         Try(CertificateFiles.Read(key, Text(key) ?? "", parse, warning =>
         {
-            if (warning is not null) _warnings.Add(_plan.Given.WithLocation(warning));
+            if (warning is not null) _warnings.Add(_plan.Given.WithLocation(new(warning, key)));
         }));
 
     private string? Text(string key) => GivenFiles.Text(_plan.Given.Settings, key);
 
-    private string Finding(string key, string text) => _plan.Given.WithLocation($"{key}: {text}");
+    private string Finding(string key, string text) => _plan.Given.WithLocation(SettingProblem.About(key, text));
 
     /// <summary>Returns null for a missing or unreadable file, which <see cref="ServerCheck"/> reports.</summary>
     private static T? Try<T>(Func<T?> read) where T : class

@@ -3,6 +3,7 @@ using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Remote;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration.Hocon;
@@ -30,9 +31,8 @@ internal static class ClusterSettingsCheck
             .Select(static leaf => leaf.Path)
             .OrderBy(static path => string.Join('.', path) == ResolverKeys.Strategy)
             .FirstOrDefault(path => FaultOf(given.Without(path), plan) != fault) ?? ["akka", "cluster"];
-        throw new ConfigurationException(
-            $"{string.Join('.', culprit)} has a value that Akka.NET refuses: {fault.TrimEnd('.')}. "
-            + "Correct or remove it.");
+        throw SettingProblem.Error(string.Join('.', culprit),
+            $"has a value that Akka.NET refuses: {fault.TrimEnd('.')}. Correct or remove it");
     }
 
     private static string? FaultOf(SectionSetting given, ServerPlan plan)

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Server.Configuration;
@@ -15,10 +16,10 @@ internal static class DatabaseCheck
         StoreSettings[] stores = [plan.Settings.Journal, plan.Settings.Snapshots];
         var checks = stores.Where(static store => store.ConnectionString.Length > 0)
             .DistinctBy(static store => store.ConnectionString).Select(store => FindAsync(plan, store));
-        return (await Task.WhenAll(checks)).OfType<string>().Distinct().Select(plan.Given.WithLocation);
+        return (await Task.WhenAll(checks)).OfType<SettingProblem>().Select(plan.Given.WithLocation).Distinct();
     }
 
-    private static async Task<string?> FindAsync(ServerPlan plan, StoreSettings store)
+    private static async Task<SettingProblem?> FindAsync(ServerPlan plan, StoreSettings store)
     {
         var key = $"{store.Key}.connection-string";
         try
@@ -26,26 +27,27 @@ internal static class DatabaseCheck
             if (store.IsPostgres)
                 return await Task.Run(() => CheckPostgres(plan, store)).WaitAsync(TimeSpan.FromSeconds(TimeoutSeconds));
             return DatabaseFiles.NamedFile(store) is { } file && !File.Exists(file)
-                ? $"{key}: the SQLite database {(Secrets.IsHarmless(file) ? $"{file} " : "")}does not exist on this "
-                    + "machine yet."
+                ? SettingProblem.About(key, $"the SQLite database {(Secrets.IsHarmless(file) ? $"{file} " : "")}"
+                    + "does not exist on this machine yet.")
                 : null;
         }
         catch (TimeoutException)
         {
-            return $"The PostgreSQL database of {key} did not answer within {TimeoutSeconds} s.";
+            return store.Problem($"The PostgreSQL database of {key} did not answer within {TimeoutSeconds} s.");
         }
         catch (ConfigurationException e) when (e.InnerException is not ArgumentException)
         {
-            return Refusals.Sentence(e);
+            return Refusals.Problem(e);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // The drivers throw many types, and quote the text that they reject, which may be part of a password.
-            return $"{key} cannot be used. Check its keywords, values and files, and quote a value with a semicolon.";
+            return store.Problem(
+                $"{key} cannot be used. Check its keywords, values and files, and quote a value with a semicolon.");
         }
     }
 
-    private static string? CheckPostgres(ServerPlan plan, StoreSettings store)
+    private static SettingProblem? CheckPostgres(ServerPlan plan, StoreSettings store)
     {
         PostgresDatabase.Verify(store);
         if (store == plan.Settings.Journal || !plan.Settings.Journal.IsPostgres)
@@ -54,7 +56,7 @@ internal static class DatabaseCheck
     }
 
     /// <summary>Returns a warning if other members use the same database; null if they do not.</summary>
-    private static string? FindSharing(ServerPlan plan)
+    private static SettingProblem? FindSharing(ServerPlan plan)
     {
         if (plan.Settings.Members.Count <= 1) return null;
         const string risk = "If a shared database fails over and loses rows, all its servers lose them at once. "
@@ -62,7 +64,7 @@ internal static class DatabaseCheck
         try
         {
             return PostgresDatabase.FindOtherMembers(plan.Settings, plan.Config) is [_, ..] others
-                ? $"This server shares its PostgreSQL database with server {string.Join(" and ", others)}. {risk}"
+                ? new($"This server shares its PostgreSQL database with server {string.Join(" and ", others)}. {risk}")
                 : null;
         }
         catch (ConfigurationException)

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration.Hocon;
 
@@ -16,10 +17,11 @@ internal static partial class GivenFiles
            select $"{section}.{key}",
     ];
 
+    public const string DataDir = "akka.zab.data-dir";
     private const string Principal = "akka.zab.sasl.kerberos.principal";
 
     // The server creates these itself.
-    private static readonly string[] _created = ["akka.zab.data-dir", "akka.zab.log.file", "akka.zab.backup.folder"];
+    private static readonly string[] _created = [DataDir, "akka.zab.log.file", "akka.zab.backup.folder"];
 
     private static readonly string[] _all =
         [.. _created, .. Unread, "akka.zab.sasl.users-file", "akka.zab.sasl.kerberos.keytab"];
@@ -41,7 +43,8 @@ internal static partial class GivenFiles
     {
         foreach (var name in _all)
             if (Text(settings, name) is { Length: > 0 } path && Why(path) is { } why)
-                throw new ConfigurationException($"{name} must be a file or a folder, not \"{path.ReplaceLineEndings("\\n")}\": {why}.");
+                throw SettingProblem.Error(
+                    name, $"must be a file or a folder, not \"{path.ReplaceLineEndings("\\n")}\": {why}");
     }
 
     /// <summary>The transport also finds its certificate in a folder.</summary>

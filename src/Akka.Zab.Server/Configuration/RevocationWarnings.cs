@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Server.Configuration;
@@ -18,9 +19,9 @@ internal static class RevocationWarnings
             from section in TlsStores.Sections
             from issuer in stores.OpenRevoked(section)?.Issuers ?? []
             where !known.Value.Any(issuer.IsSameAs)
-            select given.WithLocation(
-                $"{section}.revoked: a list is from \"{issuer.Name.Name}\", which is none of the configured CAs. "
-                + "That is fine for an intermediate CA. Otherwise the list revokes nothing.");
+            select given.WithLocation(SettingProblem.About($"{section}.revoked",
+                $"a list is from \"{issuer.Name.Name}\", which is none of the configured CAs. "
+                + "That is fine for an intermediate CA. Otherwise the list revokes nothing."));
     }
 
     private static IEnumerable<CertificateIssuer> AuthoritiesOf(TlsStores stores, string section)

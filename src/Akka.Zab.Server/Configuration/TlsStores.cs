@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration.Hocon;
 
@@ -12,10 +13,10 @@ internal sealed class TlsStores(SectionSetting settings)
 {
     public static readonly string[] Sections = [TlsSettings.Path, "akka.zab.client-port.tls"];
 
-    private readonly List<string> _faults = [];
+    private readonly List<SettingProblem> _faults = [];
 
     /// <summary>Explains each store that exists but cannot be read, for example because its password is wrong.</summary>
-    public static List<string> Faults(SectionSetting settings)
+    public static List<SettingProblem> Faults(SectionSetting settings)
     {
         var stores = new TlsStores(settings);
         foreach (var section in Sections)
@@ -44,7 +45,7 @@ internal sealed class TlsStores(SectionSetting settings)
         }
         catch (ConfigurationException e)
         {
-            _faults.Add(Refusals.Sentence(e));
+            _faults.Add(Refusals.Problem(e));
             return null;
         }
     }

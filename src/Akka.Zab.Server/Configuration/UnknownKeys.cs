@@ -16,8 +16,8 @@ internal static class UnknownKeys
             : $"\"{path[^1]}\" in quotation marks is a single name, dots included: write {string.Join('.', names)} without them.";
     }
 
-    /// <summary>Returns a message about an unknown key; null if its section allows arbitrary keys.</summary>
-    public static string? Explain(Setting item, IReadOnlyList<string> path)
+    /// <summary>Returns the problem with an unknown key; null if its section allows arbitrary keys.</summary>
+    public static SettingProblem? Explain(Setting item, IReadOnlyList<string> path)
     {
         var (name, whole) = (path[^1], string.Join('.', path));
         if (path.Count == 1)
@@ -25,7 +25,7 @@ internal static class UnknownKeys
             // Users may define their own top-level keys for substitutions.
             return item is SectionSetting own && Suggestion.For(name, ["zab"]) is not null
                 && own.Items.Keys.Any(key => KnownSettings.Find(["akka", "zab", key]) is not null)
-                ? $"the section {name} has no effect; did you mean akka.zab?" : null;
+                ? new($"the section {name} has no effect; did you mean akka.zab?", whole) : null;
         }
         if (path[0] != "akka" || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
             || KnownSettings.Find([.. path.SkipLast(1)]) is not SectionSetting section) return null;
@@ -35,10 +35,13 @@ internal static class UnknownKeys
             ?? section.Items.Where(known => known.Value is SectionSetting below && below.Items.TryGetValue(name, out var same)
                 && same is SectionSetting == isSection).Select(known => $"{known.Key}.{name}").FirstOrDefault();
         // All of remoting's settings are known. Other sections may hold settings of extensions.
-        return suggestion is not null ? $"{whole} is not a setting of Akka.NET; did you mean {suggestion}?"
-            : path is ["akka", "remote", _] or ["akka", "remote", "dot-netty", ..]
-                ? $"{whole} is not a setting of Akka.NET, and has no effect."
-            : null;
+        if (suggestion is null && path is not (["akka", "remote", _] or ["akka", "remote", "dot-netty", ..]))
+            return null;
+        var end = suggestion is null ? ", and has no effect." : $"; did you mean {suggestion}?";
+        // A typo in the transport's settings would open the wrong port or disable encryption, so it is an error.
+        var isError = path is ["akka", "zab", ..]
+            || (path is ["akka", "remote", "dot-netty", "tcp", ..] && suggestion is not null);
+        return new($"{whole} is not a setting of Akka.NET{end}", whole) { IsError = isError };
     }
 
     /// <summary>Finds the path that equals a name with its dots omitted, such as actor.provider for actorprovider.</summary>

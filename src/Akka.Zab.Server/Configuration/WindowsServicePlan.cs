@@ -6,8 +6,6 @@ namespace Akka.Zab.Server.Configuration;
 /// <summary>Reads the settings of a Windows service, whose relative paths would lead into System32.</summary>
 internal static class WindowsServicePlan
 {
-    private const string DataDir = "akka.zab.data-dir";
-
     /// <exception cref="RefusedException">A setting is invalid, or a path is relative.</exception>
     public static ServerPlan Read(ServerOptions options)
     {
@@ -16,14 +14,14 @@ internal static class WindowsServicePlan
         if (IsRelative(options.Log)) throw new RefusedException(Refusal("--log"));
         var plan = ServerPlan.Read(options);
         return RelativeSettings(plan).FirstOrDefault() is { } name
-            ? throw new RefusedException(plan.Given.WithLocation(Refusal(name)))
+            ? throw new RefusedException(plan.Given.WithLocation(new(Refusal(name), name)))
             : plan;
     }
 
     private static IEnumerable<string> RelativeSettings(ServerPlan plan)
     {
         // The default is relative too.
-        if (IsRelative(GivenFiles.Text(plan.Given.Settings, DataDir) ?? "")) yield return DataDir;
+        if (IsRelative(GivenFiles.Text(plan.Given.Settings, GivenFiles.DataDir) ?? "")) yield return GivenFiles.DataDir;
         foreach (var name in GivenFiles.Relative(plan.Given.Settings)) yield return name;
         foreach (var store in new[] { plan.Settings.Journal, plan.Settings.Snapshots })
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration;
 
@@ -14,7 +15,7 @@ internal static class ListenCheck
 {
     private const string Tcp = TransportSettings.Path, ClientPort = $"{ZabSettings.Path}.client-port";
 
-    /// <exception cref="RefusedException">A host does not resolve, or a port is taken.</exception>
+    /// <exception cref="ConfigurationException">A host does not resolve, or a port is taken.</exception>
     public static void Verify(ServerPlan plan, Config config)
     {
         if (plan.HasRemoting && config.GetString($"{Tcp}.hostname") is { Length: > 0 } own)
@@ -28,14 +29,15 @@ internal static class ListenCheck
         if (plan.Settings.TlsPort is { } tls) VerifyClientPort(tls.Host, tls.Port, $"{ClientPort}.tls.host");
     }
 
-    public static RefusedException TakenRemotingPort(Config config) => new(
-        $"The port {config.GetString($"{Tcp}.hostname")}:{config.GetInt($"{Tcp}.port")} of {Tcp} is taken.");
+    public static ConfigurationException TakenRemotingPort(Config config) => new SettingProblem(
+        $"The port {config.GetString($"{Tcp}.hostname")}:{config.GetInt($"{Tcp}.port")} of {Tcp} is taken.", Tcp)
+        .ToException();
 
     private static void VerifyClientPort(string host, int port, string setting)
     {
         RefuseUnresolved(host, setting);
         if (IsTaken(host, port))
-            throw new RefusedException($"The client port {host}:{port} cannot be opened: it is taken.");
+            throw new ConfigurationException($"The client port {host}:{port} cannot be opened: it is taken.");
     }
 
     private static void RefuseUnresolved(string host, string setting)
@@ -46,9 +48,8 @@ internal static class ListenCheck
         }
         catch (SocketException e)
         {
-            throw new RefusedException(
-                $"{setting} names this server {host}, which does not resolve ({e.SocketErrorCode}). Correct the name, "
-                + "or add it to DNS or the hosts file.");
+            throw SettingProblem.Error(setting, $"names this server {host}, which does not resolve "
+                + $"({e.SocketErrorCode}). Correct the name, or add it to DNS or the hosts file");
         }
     }
 

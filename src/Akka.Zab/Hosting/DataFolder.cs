@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.History;
 
 namespace Akka.Zab.Hosting;
@@ -48,7 +49,7 @@ internal sealed class DataFolder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"The folder {path} of akka.zab.data-dir cannot be created: {e.Message}");
+            throw Unusable(path, $"cannot be created: {e.Message}");
         }
         try
         {
@@ -59,13 +60,11 @@ internal sealed class DataFolder : IDisposable
         }
         catch (IOException e) when (OwnerOnly.IsLockHeld(e))
         {
-            throw new ConfigurationException(
-                $"The folder {path} of akka.zab.data-dir is in use by another server.");
+            throw Unusable(path, "is in use by another server.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException(
-                $"The folder {path} of akka.zab.data-dir cannot be written to: {e.Message}");
+            throw Unusable(path, $"cannot be written to: {e.Message}");
         }
     }
 
@@ -77,6 +76,9 @@ internal sealed class DataFolder : IDisposable
         ? $"Other users of this machine can read the data folder {Path}, which holds all znodes and the passwords of "
             + $"the sessions. Restrict it: {OwnerOnly.RestrictCommand(Path)}"
         : null;
+
+    private static ConfigurationException Unusable(string path, string why, Exception? cause = null) =>
+        new SettingProblem($"The folder {path} of akka.zab.data-dir {why}", "akka.zab.data-dir").ToException(cause);
 
     // SQLite would open them to read only, and the first write would fail. Nobody else has them open: the folder is held.
     private void RefuseForeignFiles()
@@ -113,7 +115,7 @@ internal sealed class DataFolder : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"The folder {Path} of akka.zab.data-dir cannot be used: {e.Message}", e);
+            throw Unusable(Path, $"cannot be used: {e.Message}", e);
         }
     }
 

@@ -26,8 +26,7 @@ internal static partial class PostgresDatabase
         // As they are for this user in this database: both may set them differently from the server.
         foreach (var setting in (ReadOnlySpan<string>)["fsync", "synchronous_commit"])
             if (connection.Query($"SHOW {setting}") is ["off"])
-                throw new ConfigurationException(
-                    $"{NameOf(store)} runs with {setting} = off: an acknowledged write could be lost.");
+                throw Error(store, $"runs with {setting} = off: an acknowledged write could be lost.");
     });
 
     /// <summary>Returns a warning if a store has an unmodified plug-in that is a risk here; else null.</summary>
@@ -108,9 +107,10 @@ internal static partial class PostgresDatabase
         connection.Query("SELECT pg_is_in_recovery()") is [false];
 
     public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
-        new($"{NameOf(store)} cannot be used: {Reason(store, cause)}", cause);
+        Error(store, $"cannot be used: {Reason(store, cause)}", cause);
 
-    public static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Source}";
+    public static ConfigurationException Error(StoreSettings store, string rest, Exception? cause = null) =>
+        store.Problem($"The PostgreSQL database of {store.Source} {rest}").ToException(cause);
 
     /// <summary>Runs queries on a new connection.</summary>
     /// <exception cref="ConfigurationException">The database cannot be used.</exception>

@@ -113,9 +113,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
         if (id.Length == 0) return id;
         // What an unset variable leaves of a password is no secret.
         if (id == DigestId.Of(Encoding.UTF8.GetBytes(id[..(id.IndexOf(':') + 1)])))
-            throw new ConfigurationException($"{ZabSettings.Path}.{key} has the hash of an empty password.");
+            throw reader.Error(key, "has the hash of an empty password");
         return id.AsSpan().Count(':') == 1
             ? id
-            : throw SettingsReader.WrongSecret(ZabSettings.Path, key, "empty, or USER:HASH as in an ACL of the scheme digest");
+            : throw reader.WrongSecret(key, "empty, or USER:HASH as in an ACL of the scheme digest");
     }
 }

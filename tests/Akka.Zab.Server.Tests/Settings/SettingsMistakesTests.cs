@@ -48,6 +48,8 @@ public sealed class SettingsMistakesTests : IDisposable
     [InlineData("<!-- three servers -->", "a comment begins with \"#\"")]
     [InlineData("-- three servers", "a comment begins with \"#\"")]
     [InlineData("<<<<<<< HEAD", "the conflict is not resolved")]
+    [InlineData("\"tick time\" = 3s", "did you mean akka.zab.tick-time?")]
+    [InlineData("join = [\"h:1\"]", "reconfig must be on")]
     [InlineData("größe = 3", "is not a setting of Akka.Zab")]
     [InlineData("client-port.host = \"1270.0.1\"", "the name or the address of a host")]
     [InlineData("client-port { tick-time = 3s }", "did you mean akka.zab.tick-time? If so, a \"}\" is missing before it.")]
@@ -186,6 +188,12 @@ public sealed class SettingsMistakesTests : IDisposable
         Assert.Contains("either a password or a hash", Assert.Single(ServerCheck.Of(GivenSettings.Read(
             new ServerOptions(file, null, [], null, false))).Problems));
     }
+
+    [Theory]
+    [InlineData("members = [\n{ id = 1, address = \"h:1\" }\n{ id = 0 }\n]")]
+    [InlineData("sasl.users = [\n{ name = a, password = b }\n{ name = a }\n]")]
+    public void An_error_has_the_line_of_its_entry(string list) =>
+        Assert.Contains("zab.conf, line 3", FolderOfFiles.Refusal(_files.Write("zab.conf", $"akka.zab.{list}")));
 
     [Fact]
     public void A_member_with_another_system_name_gets_a_warning()

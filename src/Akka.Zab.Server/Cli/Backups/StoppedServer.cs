@@ -92,7 +92,7 @@ internal sealed class StoppedServer
         }
         catch (ConfigurationException e)
         {
-            throw new RefusedException(plan.Given.WithLocation(Refusals.Sentence(e)));
+            throw new RefusedException(plan.Given.WithLocation(Refusals.Problem(e)));
         }
         catch (OutOfMemoryException)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
@@ -56,9 +57,10 @@ internal static class DataOwner
                 owner ??= ServerOf(other);
         }
 
-        return owner is null ? false : throw new ConfigurationException(
+        return owner is null ? false : throw new SettingProblem(
             $"The file {connection.DataSource} holds the data of server {owner}, but akka.zab.server-id is {serverId}. "
-            + "Correct that setting, or move the data folder away if this server is to start without data.");
+            + "Correct that setting, or move the data folder away if this server is to start without data.",
+            "akka.zab.server-id").ToException();
     }
 
     /// <summary>The server whose rows an open file holds; null if it has none.</summary>

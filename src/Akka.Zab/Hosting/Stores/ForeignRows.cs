@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Zab.Client;
 using Akka.Zab.History;
 
 namespace Akka.Zab.Hosting;
@@ -44,6 +45,6 @@ internal static class ForeignRows
         var snapshots = new PostgresTables(settings, settings.Snapshots, config);
         var areNamed = snapshots.HasRows(RowOwner.PersistenceIdOf(server));
         if (RowOwner.FindMismatch(server, journalHasRows, journalIsNamed, areNamed) is { } mismatch)
-            throw new ConfigurationException(mismatch);
+            throw new SettingProblem(mismatch, (areNamed ? settings.Snapshots : settings.Journal).Key).ToException();
     }
 }

@@ -69,7 +69,7 @@ internal sealed class JournalLock : IDisposable
         try
         {
             if (ConnectAndLock(isStart: true) is { } refusal)
-                throw new ConfigurationException(refusal);
+                throw settings.Journal.Problem(refusal).ToException();
         }
         catch (Exception e) when (e is NpgsqlException or ConfigurationException)
         {

@@ -83,9 +83,9 @@ internal static class SharedJournal
         {
             var columns = Enumerable.Range(0, empty.FieldCount).Select(empty.GetName);
             if (written.OfType<string>().Except(columns, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } lost)
-                throw new ConfigurationException(
-                    $"The table {table} in the database of {journal.Source} has no column '{lost}'. It was created "
-                    + $"with other settings, such as those of an application's Akka.Persistence.Sql. {Remedy}");
+                throw journal.Problem($"The table {table} in the database of {journal.Source} has no column '{lost}'. "
+                    + "It was created with other settings, such as those of an application's Akka.Persistence.Sql. "
+                    + Remedy).ToException();
         }
 
         // The servers' ids sort together, so the two ends of the index show any other.
