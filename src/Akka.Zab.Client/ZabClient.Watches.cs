@@ -76,7 +76,7 @@ public sealed partial class ZabClient
     public void Subscribe(IActorRef subscriber)
     {
         ArgumentNullException.ThrowIfNull(subscriber);
-        ActorSubscriber.Subscribe(subscriber, _hub);
+        ActorSubscriber.Subscribe(subscriber, _session);
     }
 
     /// <summary>
@@ -93,8 +93,8 @@ public sealed partial class ZabClient
     public async IAsyncEnumerable<WatchEvent> ReadWatchEventsAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        using var use = _hub.Outage.Use();
-        await foreach (var fired in _hub.ReadEventsAsync(cancellation).ConfigureAwait(false)) yield return fired;
+        using var use = _session.Outage.Use();
+        await foreach (var fired in Hub.ReadEventsAsync(cancellation).ConfigureAwait(false)) yield return fired;
     }
 
     /// <summary>
@@ -107,7 +107,7 @@ public sealed partial class ZabClient
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
         var states = Channel.CreateUnbounded<ConnectionState>();
-        using var told = _hub.OnState(state => states.Writer.TryWrite(state));
+        using var told = _session.OnState(state => states.Writer.TryWrite(state));
         await foreach (var state in states.Reader.ReadAllAsync(cancellation).ConfigureAwait(false))
         {
             yield return state;

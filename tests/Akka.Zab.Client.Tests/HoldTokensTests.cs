@@ -19,14 +19,15 @@ public class HoldTokensTests : ClientTestKit
 
         await AssertSharedThreadsAsync([.. holds.Select(static hold => hold.Lost)], () =>
         {
-            var hub = holds[0].Client.Hub;
+            var session = holds[0].Client.Session;
             if (isDeleted)
             {
-                foreach (var hold in holds) hub.Fired(new WatchEvent(WatchEventType.NodeDeleted, hold.Path, 1), false);
+                foreach (var hold in holds)
+                    session.Hub.Fired(new WatchEvent(WatchEventType.NodeDeleted, hold.Path, 1), false);
                 Assert.DoesNotContain(holds, static hold => hold.IsHeld);
-                hub.Flush();
+                session.Flush();
             }
-            else hub.Lease.End();
+            else session.Lease.End();
             Assert.DoesNotContain(holds, static hold => !hold.Lost.IsCancellationRequested);
         });
     }
@@ -40,7 +41,7 @@ public class HoldTokensTests : ClientTestKit
         foreach (var (hold, token) in holds.Zip(tokens))
             token.Register(() => Interlocked.Add(ref early, hold.Lost.IsCancellationRequested ? 0 : 1));
 
-        await AssertSharedThreadsAsync(tokens, holds[0].Client.Hub.Lease.End);
+        await AssertSharedThreadsAsync(tokens, holds[0].Client.Session.Lease.End);
 
         Assert.Equal(0, early);
     }
@@ -68,7 +69,7 @@ public class HoldTokensTests : ClientTestKit
     public async Task Tokens_that_are_created_after_the_loss_are_already_cancelled()
     {
         var earlier = (await HoldAsync(1))[0];
-        earlier.Client.Hub.Lease.End();
+        earlier.Client.Session.Lease.End();
 
         Assert.True(new Hold(earlier.Client, "/later", 2).Lost.IsCancellationRequested);
         Assert.True(new MultiHold([earlier]).Lost.IsCancellationRequested);
@@ -110,7 +111,7 @@ public class HoldTokensTests : ClientTestKit
         Gateway.ExpectMsg<Connect>();
         ToClient(new Connected(99, Secret, 3_600_000, Session) { LastZxidSeen = long.MaxValue });
         var client = await connecting;
-        client.Hub.Lease.Confirmed(client.Hub.Lease.Now, bySync: true);
+        client.Session.Lease.Confirmed(client.Session.Lease.Now, bySync: true);
         Hold[] holds = [.. Enumerable.Range(0, count).Select(n => new Hold(client, $"/holds/{n}", n))];
         Assert.DoesNotContain(holds, static hold => !hold.IsHeld);
         return holds;

@@ -45,7 +45,7 @@ public class HostedServiceTests(DenyOpenServer server)
 
         // The lease ends before any callback runs, so a flag that a callback clears would still be set.
         var zab = await first.Services.GetRequiredService<IZabClientProvider>().GetAsync();
-        zab.Hub.Lease.End();
+        zab.Session.Lease.End();
         Assert.False(one.HasLeadership("/leader"));
 
         await first.StopAsync();

@@ -30,7 +30,7 @@ public sealed class PartitionedHostTests : IAsyncLifetime
 
         Assert.Equal(ConnectionState.Disconnected, first.State);
         first.Abandon();
-        await first.Hub.Ended.Task;
+        await first.Session.Ended.Task;
         var opening = clients.GetAsync().AsTask();
         await OneServer.UntilAsync(() => opening.IsCompleted || clients.Monitor.Failure is not null);
         await other.Services.GetRequiredKeyedService<IZabClientProvider>(name).GetAsync();

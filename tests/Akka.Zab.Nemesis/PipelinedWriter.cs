@@ -52,7 +52,7 @@ internal sealed class PipelinedWriter(int id, Random random, Func<int> pauseMs)
     public async Task RunAsync(ZabClient client, CancellationToken stop)
     {
         if (Issued == 0) await client.SetOrCreateAsync(Path, null, cancellation: CancellationToken.None);
-        using var counting = client.Hub.OnState(state =>
+        using var counting = client.Session.OnState(state =>
         {
             if (state == ConnectionState.Disconnected) Interlocked.Increment(ref _losses);
         });
@@ -84,7 +84,7 @@ internal sealed class PipelinedWriter(int id, Random random, Func<int> pauseMs)
     {
         var number = Interlocked.Increment(ref _issued);
         var isInvalid = random.Next(100) == 0 && _subtreeToDelete is null;
-        var (losses, zxidSeen) = (Volatile.Read(ref _losses), client.Hub.LastZxid);
+        var (losses, zxidSeen) = (Volatile.Read(ref _losses), client.Session.LastZxid);
         Reply reply;
         try
         {

@@ -234,7 +234,7 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
     private async Task<ZabClient> LoggingClientAsync()
     {
         var zab = await Client(Via.Wire);
-        zab.Hub.LogWarning = _log.Enqueue;
+        zab.Session.LogWarning = _log.Enqueue;
         return zab;
     }
 

@@ -20,7 +20,7 @@ internal static class ReadOnlyHeader
         var wasReadOnly = false;
         try
         {
-            using var _ = zab.Hub.OnState(state => wasReadOnly |= state == ConnectionState.ConnectedReadOnly);
+            using var _ = zab.Session.OnState(state => wasReadOnly |= state == ConnectionState.ConnectedReadOnly);
             var result = await read().ConfigureAwait(false);
             // A long poll of a session that has lost its server ends with the state from before the outage.
             wasReadOnly |= zab.State == ConnectionState.Disconnected;

@@ -7,35 +7,36 @@ namespace Akka.Zab.Client;
 internal sealed class ActorSubscriber : UntypedActor
 {
     private readonly IActorRef _subscriber;
-    private readonly WatchHub _hub;
+    private readonly ClientSession _session;
 
-    public ActorSubscriber(IActorRef subscriber, WatchHub hub) => (_subscriber, _hub) = (subscriber, hub);
+    public ActorSubscriber(IActorRef subscriber, ClientSession session) =>
+        (_subscriber, _session) = (subscriber, session);
 
     /// <summary>
     /// Sends the subscriber the current state and every later event, until it stops or the session ends.
     /// </summary>
-    public static void Subscribe(IActorRef subscriber, WatchHub hub)
+    public static void Subscribe(IActorRef subscriber, ClientSession session)
     {
-        if (!hub.Subscribe(subscriber) || SystemOf(subscriber) is not { } system) return;
+        if (!session.Hub.Subscribe(subscriber) || SystemOf(subscriber) is not { } system) return;
         try
         {
             system.SystemActorOf(
-                Props.Create(() => new ActorSubscriber(subscriber, hub)), $"zab-subscriber-{Guid.NewGuid():N}");
+                Props.Create(() => new ActorSubscriber(subscriber, session)), $"zab-subscriber-{Guid.NewGuid():N}");
         }
         catch (InvalidOperationException)
         {
             // The subscriber's actor system is shutting down.
-            hub.Unsubscribe(subscriber);
+            session.Hub.Unsubscribe(subscriber);
         }
     }
 
     protected override void PreStart()
     {
         Context.Watch(_subscriber);
-        _hub.Ended.Task.PipeTo(Self, success: static () => PoisonPill.Instance);
+        _session.Ended.Task.PipeTo(Self, success: static () => PoisonPill.Instance);
     }
 
-    protected override void PostStop() => _hub.Unsubscribe(_subscriber);
+    protected override void PostStop() => _session.Hub.Unsubscribe(_subscriber);
 
     protected override void OnReceive(object message)
     {

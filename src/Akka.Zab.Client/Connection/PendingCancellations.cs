@@ -24,7 +24,7 @@ internal sealed class PendingCancellations(TimeProvider time)
     }
 
     /// <summary>Blocks until the tokens are cancelled, but not until their callbacks have run.</summary>
-    /// <remarks>Call it outside the hub's and the lease's locks, which callbacks may need.</remarks>
+    /// <remarks>Call it outside the session's and the lease's locks, which callbacks may need.</remarks>
     public void Wait()
     {
         while (!_isEmpty && LastPending() is { } source) source.Token.WaitHandle.WaitOne();

@@ -98,7 +98,7 @@ internal sealed class ShutdownDelay : IExtension
     private async Task WaitWhileConnectedAsync(ZabClient zab, Task work)
     {
         var disconnected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var states = zab.Hub.OnState(state =>
+        using var states = zab.Session.OnState(state =>
         {
             if (state != ConnectionState.Connected && !ExpectsReconnect) disconnected.TrySetResult();
         });

@@ -17,7 +17,7 @@ internal static class SystemClients
             if (clients.Contains(client)) return;
             clients.Add(client);
         }
-        client.Hub.Ended.Task.ContinueWith(
+        client.Session.Ended.Task.ContinueWith(
             _ =>
             {
                 lock (clients) clients.Remove(client);

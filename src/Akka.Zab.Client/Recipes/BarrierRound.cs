@@ -31,7 +31,7 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
             _inside.LeaveAsync(mine).Forget();
             throw;
         }
-        (_use, _hasPassed) = (zab.Hub.Outage.Use(), true);
+        (_use, _hasPassed) = (zab.Session.Outage.Use(), true);
     }
 
     public async Task LeaveAsync(CancellationToken cancellation)

@@ -9,7 +9,7 @@ internal sealed class CommitTransaction(ZabClient zab, string path, TimeProvider
         int participants, TimeSpan patience, CancellationToken cancellation)
     {
         // Only the servers can decide, so an outage is waited out for as long as the session lives.
-        using var deadline = new Deadline(patience, time, hub: null, cancellation);
+        using var deadline = new Deadline(patience, time, session: null, cancellation);
         using var decided = zab.Hub.Listen(path + "/decision");
         using var votes = new ChildWatch(zab, path + "/votes");
         var awaited = Enumerable.Range(0, participants).Select(static voter => $"{voter}").ToHashSet();

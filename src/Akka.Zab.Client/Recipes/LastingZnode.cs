@@ -14,7 +14,7 @@ internal sealed class LastingZnode(ZabClient zab, string path)
     // A server runs this many history queries of a connection at once, and refuses a longer queue.
     private const int MaxQueries = 4;
 
-    private static readonly ConditionalWeakTable<WatchHub, SemaphoreSlim> Queries = [];
+    private static readonly ConditionalWeakTable<ClientSession, SemaphoreSlim> Queries = [];
 
     private Create CreateKeeper => new(Paths.Child(path, Keeper), [], zab.DefaultAcl);
 
@@ -73,7 +73,7 @@ internal sealed class LastingZnode(ZabClient zab, string path)
     /// <exception cref="NoNodeException">The znode is gone.</exception>
     private async Task<bool> IsContainerAsync(int? version, CancellationToken cancellationToken)
     {
-        var queries = Queries.GetValue(zab.Hub, static _ => new SemaphoreSlim(MaxQueries));
+        var queries = Queries.GetValue(zab.Session, static _ => new SemaphoreSlim(MaxQueries));
         await queries.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {

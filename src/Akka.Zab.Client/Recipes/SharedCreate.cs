@@ -10,7 +10,7 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 internal sealed class SharedCreate
 {
-    private static readonly ConditionalWeakTable<WatchHub, ConcurrentDictionary<string, SharedCreate>> Unsent = [];
+    private static readonly ConditionalWeakTable<ClientSession, ConcurrentDictionary<string, SharedCreate>> Unsent = [];
 
     private readonly TaskCompletionSource<Exception?> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly byte[] _data;
@@ -24,7 +24,7 @@ internal sealed class SharedCreate
     public static async Task<CreatedReply> CreateAsync(
         ZabClient zab, string path, byte[] data, MissingParents parents, CancellationToken abandoned)
     {
-        var (own, unsent) = (new SharedCreate(data, parents), Unsent.GetOrCreateValue(zab.Hub));
+        var (own, unsent) = (new SharedCreate(data, parents), Unsent.GetOrCreateValue(zab.Session));
         while (unsent.GetOrAdd(path, own) is var next && next != own)
         {
             var failure = await next._ended.Task.ConfigureAwait(false);

@@ -92,7 +92,7 @@ public sealed class ZabServiceRegistry
         var membership = await group.JoinAsync(instance.Id, Write(instance), cancellation).ConfigureAwait(false);
         return new ServiceRegistration(
             (data, cancelled) => group.UpdateAsync(membership, data, cancelled), membership, membership.Lost, instance,
-            check, membership.Client.Hub.Ended.Task);
+            check, membership.Client.Session.Ended.Task);
     }
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>

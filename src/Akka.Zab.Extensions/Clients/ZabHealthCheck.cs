@@ -31,7 +31,7 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
         var state = client.State;
         data["state"] = state.ToString();
         data["session"] = $"0x{client.SessionId:x}";
-        data["zxid"] = $"0x{client.Hub.LastZxid:x}";
+        data["zxid"] = $"0x{client.Session.LastZxid:x}";
         if (IsConnected(state) && client.ChrootPath is { } chroot)
         {
             if (isChrootMissing) return Result(context.Registration.FailureStatus, ErrorDetails.MissingChroot(chroot));
@@ -71,7 +71,7 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
     {
         // The client keeps a read for its next connection, so the probe alone would wait for the whole outage.
         var lost = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var subscription = client.Hub.OnState(state =>
+        using var subscription = client.Session.OnState(state =>
         {
             if (!IsConnected(state)) lost.TrySetResult(false);
         });

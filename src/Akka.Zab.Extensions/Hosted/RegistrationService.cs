@@ -79,7 +79,7 @@ internal sealed partial class RegistrationService(
             {
                 followed = zab;
                 // The subscription starts with the current state, and ends with the client.
-                zab.Hub.OnState(state =>
+                zab.Session.OnState(state =>
                 {
                     if (state == ConnectionState.Connected) health.RequestRecheck();
                 });

@@ -59,7 +59,7 @@ internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : ID
     /// <summary>Waits until a client knows that its session has ended, unless it is cut off.</summary>
     public Task EndedAsync(ZabClient client, CancellationToken cancellationToken) => network.IsIsolated(client.SessionId)
         ? Task.CompletedTask
-        : client.Hub.Ended.Task.WaitAsync(ServerSystems.Timeout, cancellationToken);
+        : client.Session.Ended.Task.WaitAsync(ServerSystems.Timeout, cancellationToken);
 
     /// <summary>Cuts a client's connection, and blocks until the client's own thread has noticed.</summary>
     public void Disconnect(ZabClient client, bool isolate)
@@ -94,10 +94,11 @@ internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : ID
 
     public static bool HasEnded(ZabClient client) => client.State is ConnectionState.Expired or ConnectionState.Closed;
 
-    private static IDisposable OnDisconnected(ZabClient client, TaskCompletionSource signal) => client.Hub.OnState(state =>
-    {
-        if (!IsConnected(state)) signal.TrySetResult();
-    });
+    private static IDisposable OnDisconnected(ZabClient client, TaskCompletionSource signal) =>
+        client.Session.OnState(state =>
+        {
+            if (!IsConnected(state)) signal.TrySetResult();
+        });
 
     private static bool IsConnected(ConnectionState state) => state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly;
 }

@@ -13,7 +13,7 @@ public class BootClockTests
 
         // The kernel rounds the uptime, and a container may show a shorter one.
         var uptime = OperatingSystem.IsLinux() ? File.ReadAllText("/proc/uptime").Split(' ')[0] : "0";
-        var now = time.GetElapsedTime(0, new WatchHub(time).Lease.Now);
+        var now = time.GetElapsedTime(0, new ClientSession(time).Lease.Now);
         Assert.True(now.TotalSeconds >= double.Parse(uptime, CultureInfo.InvariantCulture) - 1);
     }
 
@@ -33,7 +33,7 @@ public class BootClockTests
     internal static TimeSpan LeaseTime()
     {
         var time = new ZabClientOptions().Time;
-        return time.GetElapsedTime(0, new WatchHub(time).Lease.Now);
+        return time.GetElapsedTime(0, new ClientSession(time).Lease.Now);
     }
 
     private sealed class TimeNamespaceFactAttribute : FactAttribute

@@ -21,7 +21,7 @@ internal sealed class FakeServers : ISessionEnvironment
 
     public SessionMachine Machine { get; }
 
-    public WatchHub Hub => _context.Hub;
+    public ClientSession Session => _context.Session;
 
     public List<Connect> Attempts { get; } = [];
 
@@ -75,7 +75,7 @@ internal sealed class FakeServers : ISessionEnvironment
     public Task Hold()
     {
         var lost = new TaskCompletionSource();
-        Hub.Lease.Hold(lost.SetResult, done => Send(InlineCall.LeaseSync(done)));
+        Session.Lease.Hold(lost.SetResult, done => Send(InlineCall.LeaseSync(done)));
         return lost.Task;
     }
 

@@ -5,7 +5,7 @@ public class LeaseRenewalTests
 {
     private readonly FakeServers _servers = new();
 
-    private SessionLease Lease => _servers.Hub.Lease;
+    private SessionLease Lease => _servers.Session.Lease;
 
     [Theory]
     [InlineData(false)]
@@ -21,7 +21,7 @@ public class LeaseRenewalTests
             _ = servers.Call(new Delete("/a"));
             servers.Serve(connection, 0);
 
-            Assert.True(servers.Hub.Lease.IsCertainToLast, $"after {idleMs} ms");
+            Assert.True(servers.Session.Lease.IsCertainToLast, $"after {idleMs} ms");
             var lost = servers.Hold();
             servers.Serve(connection, 6000);
             Assert.False(lost.IsCompleted, $"after {idleMs} ms");

@@ -20,13 +20,13 @@ public class SessionMachineTests
         var (read, write) = (servers.Call(new GetData("/a")), servers.Call(new Delete("/a")));
 
         servers.Advance(8999);
-        Assert.Equal(ConnectionState.Disconnected, servers.Hub.State);
+        Assert.Equal(ConnectionState.Disconnected, servers.Session.State);
         Assert.False(read.IsCompleted);
         servers.Advance(1);
 
-        Assert.Equal(ConnectionState.Expired, servers.Hub.State);
+        Assert.Equal(ConnectionState.Expired, servers.Session.State);
         Assert.True(servers.IsStopped);
-        Assert.False(await servers.Hub.Events.WaitToReadAsync().AsTask().WaitAsync(Hang.Limit));
+        Assert.False(await servers.Session.Hub.Events.WaitToReadAsync().AsTask().WaitAsync(Hang.Limit));
         foreach (var reply in await Task.WhenAll(read, write, servers.Call(new Exists("/later"))))
         {
             var failure = Assert.IsType<SessionExpiredException>(Assert.IsType<ErrorReply>(reply).ToException("/a"));
@@ -45,9 +45,9 @@ public class SessionMachineTests
         Assert.True(connection.IsDetached);
 
         servers.Advance(5999);
-        Assert.Equal(ConnectionState.Disconnected, servers.Hub.State);
+        Assert.Equal(ConnectionState.Disconnected, servers.Session.State);
         servers.Advance(1);
-        Assert.Equal(ConnectionState.Expired, servers.Hub.State);
+        Assert.Equal(ConnectionState.Expired, servers.Session.State);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public class SessionMachineTests
             servers.Disconnect();
             servers.Advance(8999);
             servers.Accept();
-            Assert.Equal(ConnectionState.Connected, servers.Hub.State);
+            Assert.Equal(ConnectionState.Connected, servers.Session.State);
         }
     }
 
@@ -88,7 +88,7 @@ public class SessionMachineTests
             servers.Advance(1000);
         }
 
-        Assert.Equal(ConnectionState.Expired, servers.Hub.State);
+        Assert.Equal(ConnectionState.Expired, servers.Session.State);
     }
 
     [Fact]

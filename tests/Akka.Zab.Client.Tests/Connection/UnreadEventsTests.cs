@@ -8,7 +8,7 @@ public class UnreadEventsTests
 {
     private const int Limit = 100_000;
 
-    private readonly WatchHub _hub = new(new FakeTimeProvider());
+    private readonly WatchHub _hub = new ClientSession(new FakeTimeProvider()).Hub;
     private long _zxid;
 
     [Theory]

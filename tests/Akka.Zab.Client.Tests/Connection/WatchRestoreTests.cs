@@ -19,12 +19,12 @@ public sealed class WatchRestoreTests
     public void The_session_ends_when_restoring_has_failed_for_its_timeout(bool isAnswered)
     {
         Fail(times: 18, pauseMs: 500, isAnswered);
-        Assert.Equal(ConnectionState.Disconnected, _servers.Hub.State);
+        Assert.Equal(ConnectionState.Disconnected, _servers.Session.State);
         var call = _servers.Call(new GetData("/"));
 
         Fail(times: 1, pauseMs: 0, isAnswered);
 
-        Assert.Equal(ConnectionState.Expired, _servers.Hub.State);
+        Assert.Equal(ConnectionState.Expired, _servers.Session.State);
         Assert.True(call.IsCompleted && _servers.IsStopped);
     }
 
@@ -35,7 +35,7 @@ public sealed class WatchRestoreTests
         {
             Fail(times: 9, pauseMs: 2000, isAnswered: false);
             _servers.Serve(_servers.Accept(), 0);
-            Assert.Equal(ConnectionState.Connected, _servers.Hub.State);
+            Assert.Equal(ConnectionState.Connected, _servers.Session.State);
             _servers.Disconnect();
         }
     }

@@ -104,11 +104,11 @@ public sealed class WriteRecoveryTests
     {
         _servers = new(new() { Chroot = "/app" });
         var (calls, xids) = Lose(new Create("/n-", [], Acl.Open, CreateMode.EphemeralSequential));
-        var (next, until) = (Accept(), _servers.Hub.Lease.Until);
+        var (next, until) = (Accept(), _servers.Session.Lease.Until);
         Answer(next, new(xids[0], [new(xids[0], new CreatedReply("/app/n-7", default))]));
 
         Assert.Equal([new CreatedReply("/n-7", default)], Replies(calls));
-        Assert.Equal(until, _servers.Hub.Lease.Until);
+        Assert.Equal(until, _servers.Session.Lease.Until);
     }
 
     [Theory]

@@ -44,7 +44,7 @@ public sealed class CutContractTests(Ensembles ensembles) : RecipeContract
             await Assert.ThrowsAsync<OperationTimeoutException>(() => TryAsync(bench));
             // The next try waits for these, however the requests of both would interleave.
             if ((await bench.ZnodesAsync()).Exists(static path => char.IsDigit(path[^1])))
-                Assert.False(bench.Client.Hub.Outage.Cleanups.IsCompleted);
+                Assert.False(bench.Client.Session.Outage.Cleanups.IsCompleted);
 
             await link.HealAsync();
             await link.AwaitAsync(ReleaseAsync(TryAsync(bench)));
@@ -68,7 +68,7 @@ public sealed class CutContractTests(Ensembles ensembles) : RecipeContract
             if (await Record.ExceptionAsync(() => upgrading) is OperationCanceledException)
             {
                 cancelled++;
-                Assert.False(bench.Client.Hub.Outage.Cleanups.IsCompleted, $"Request {request} left no cleanup.");
+                Assert.False(bench.Client.Session.Outage.Cleanups.IsCompleted, $"Request {request} left no cleanup.");
             }
             else
             {

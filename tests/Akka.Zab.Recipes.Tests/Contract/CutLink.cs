@@ -37,8 +37,8 @@ internal sealed class CutLink(bool recoversWrites = true) : IAsyncDisposable
         await UntilAsync(() => call.IsCompleted || _client.State == ConnectionState.Disconnected);
         _relay.OnRequest = null;
         if (_client.State != ConnectionState.Disconnected) return false;
-        // This takes the hub's lock, under which a try sets its timer.
-        _client.Hub.OnState(static _ => { }).Dispose();
+        // This takes the session's lock, under which a try sets its timer.
+        _client.Session.OnState(static _ => { }).Dispose();
         _clock.Advance(length);
         return true;
     }

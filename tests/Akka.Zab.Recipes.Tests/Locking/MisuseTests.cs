@@ -108,7 +108,7 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         }, Patient);
         var stop = await leading.Task;
 
-        zab.Hub.Lease.End();
+        zab.Session.Lease.End();
 
         var cancelled = (multi.Lost.IsCancellationRequested, stop.IsCancellationRequested);
         zab.Abandon();

@@ -9,19 +9,19 @@ namespace Akka.Zab.Recipes.Tests.Locking;
 public sealed class ReconnectGraceTests
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly WatchHub _hub;
+    private readonly ClientSession _session;
 
     public ReconnectGraceTests()
     {
-        _hub = new WatchHub(_clock);
-        _hub.Lease.Agreed(TimeSpan.FromSeconds(30));
-        _hub.Changed(ConnectionState.Connected);
+        _session = new ClientSession(_clock);
+        _session.Lease.Agreed(TimeSpan.FromSeconds(30));
+        _session.Changed(ConnectionState.Connected);
     }
 
     [Theory, InlineData(30, 3_000), InlineData(3, 1_500)]
     public void It_counts_from_the_disconnect_and_later_tries_get_none(int sessionSeconds, int graceMs)
     {
-        _hub.Lease.Agreed(TimeSpan.FromSeconds(sessionSeconds));
+        _session.Lease.Agreed(TimeSpan.FromSeconds(sessionSeconds));
         using var before = Try();
         After(5_000, ConnectionState.Disconnected);
         After(1_000);
@@ -71,7 +71,7 @@ public sealed class ReconnectGraceTests
 
         await deadline.FinishAsync(new TaskCompletionSource().Task);
 
-        Assert.False(_hub.Outage.Cleanups.IsCompleted);
+        Assert.False(_session.Outage.Cleanups.IsCompleted);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class ReconnectGraceTests
         GC.Collect();
 
         Assert.False(ended.IsAlive);
-        GC.KeepAlive(_hub);
+        GC.KeepAlive(_session);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -93,11 +93,11 @@ public sealed class ReconnectGraceTests
     }
 
     private Deadline Try(CancellationToken cancellationToken = default) =>
-        new(TimeSpan.Zero, _clock, _hub, cancellationToken);
+        new(TimeSpan.Zero, _clock, _session, cancellationToken);
 
     private void After(int milliseconds, ConnectionState? state = null)
     {
         _clock.Advance(TimeSpan.FromMilliseconds(milliseconds));
-        if (state is { } next) _hub.Changed(next);
+        if (state is { } next) _session.Changed(next);
     }
 }

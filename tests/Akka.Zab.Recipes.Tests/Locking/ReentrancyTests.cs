@@ -75,7 +75,7 @@ public class ReentrancyTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         await using var outer = await mutex.AcquireAsync(Patient);
         await zab.ExistsAsync(outer.Path);
         // The lease ends after half of the timeout, and the session survives.
-        time.Advance(zab.Hub.Lease.SessionTimeout * 0.55);
+        time.Advance(zab.Session.Lease.SessionTimeout * 0.55);
         Assert.False(outer.IsHeld);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => mutex.AcquireAsync(Patient));

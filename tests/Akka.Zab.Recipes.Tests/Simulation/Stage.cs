@@ -194,7 +194,7 @@ internal sealed class Place(Stage stage)
     public Task<Process> ProcessAsync()
     {
         if (_process is { IsCompletedSuccessfully: true, Result: var old }
-            && (old.IsGone || old.Zab.Hub.State is ConnectionState.Expired or ConnectionState.Closed))
+            && (old.IsGone || old.Zab.Session.State is ConnectionState.Expired or ConnectionState.Closed))
         {
             if (!old.IsGone) old.Die();
             _process = null;

@@ -53,7 +53,7 @@ public sealed class PromptCrowdTests : IAsyncLifetime
     public async Task Long_polls_of_a_small_parent_wait_only_for_its_change()
     {
         await using var lists = await Occupation.OfAsync(LargeReads.Lists);
-        var polls = Crowd(200, $"/znodes/a?children&since=0x{_zab.Hub.LastZxid:x}&wait=600");
+        var polls = Crowd(200, $"/znodes/a?children&since=0x{_zab.Session.LastZxid:x}&wait=600");
         await UntilWatchedAsync();
 
         await CreateChildrenAsync(1);
@@ -82,7 +82,7 @@ public sealed class PromptCrowdTests : IAsyncLifetime
     [Fact]
     public async Task As_many_requests_and_connections_as_the_port_allows_are_served()
     {
-        var polls = Crowd(999, $"/znodes/a?since=0x{_zab.Hub.LastZxid:x}&wait=600");
+        var polls = Crowd(999, $"/znodes/a?since=0x{_zab.Session.LastZxid:x}&wait=600");
         // With these, each of which stays open after its request, there are 1,250 connections.
         foreach (var other in Enumerable.Range(0, 251).Select(number => Host(number % Hosts)))
         {

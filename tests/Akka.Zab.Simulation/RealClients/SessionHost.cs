@@ -62,7 +62,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
 
     DnsEndPoint? ISessionEnvironment.LastServer => null;
 
-    private SessionLease Lease => context.Hub.Lease;
+    private SessionLease Lease => context.Session.Lease;
 
     /// <summary>Makes calls without waiting between them, as <see cref="ZabClient"/> does.</summary>
     public void Call(params ReadOnlySpan<ClientCall> calls)

@@ -157,7 +157,7 @@ internal sealed class PipelinedLoad : IAsyncDisposable
 
         public override async Task WatchAsync()
         {
-            _ = client.Hub.OnState(_states.Enqueue);
+            _ = client.Session.OnState(_states.Enqueue);
             await client.SyncAsync();
             await client.AddWatchAsync(Root, Client.AddWatchMode.PersistentRecursive);
         }

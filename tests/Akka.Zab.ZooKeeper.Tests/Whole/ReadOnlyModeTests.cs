@@ -92,12 +92,12 @@ public sealed class ReadOnlyModeTests : IDisposable
         await ReadOnlyAsync(1);
 
         await using var client = await ZabClient.ConnectAsync($"{Port(1)}", options);
-        Assert.Equal(ConnectionState.ConnectedReadOnly, client.Hub.State);
+        Assert.Equal(ConnectionState.ConnectedReadOnly, client.Session.State);
         Assert.NotNull(await client.ExistsAsync("/1", watch: true));
         var refusal = await Assert.ThrowsAsync<ZabException>(() => client.CreateAsync("/x", []));
         Assert.Equal(ZabError.NotReadOnly, refusal.Error);
         var (before, connected) = (client.SessionId, new TaskCompletionSource());
-        using var told = client.Hub.OnState(state =>
+        using var told = client.Session.OnState(state =>
         {
             if (state == ConnectionState.Connected) connected.TrySetResult();
         });

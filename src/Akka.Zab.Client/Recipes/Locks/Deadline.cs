@@ -10,7 +10,7 @@ internal sealed class Deadline : IDisposable
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(24);
 
     private readonly Lock _lock = new();
-    private readonly WatchHub? _hub;
+    private readonly ClientSession? _session;
     private readonly CancellationTokenSource? _requests;
     private readonly CancellationTokenSource? _waits;
     private readonly ITimer? _timer;
@@ -24,12 +24,12 @@ internal sealed class Deadline : IDisposable
 
     /// <param name="timeout">Infinite or <see cref="TimeSpan.MaxValue"/> for none. Other negative values count as zero.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="hub">The connection whose loss ends requests after the timeout; null to let them wait for the next.</param>
+    /// <param name="session">Its disconnect ends requests after the timeout; null to let them wait.</param>
     /// <param name="cancellationToken">The caller's token.</param>
-    public Deadline(TimeSpan timeout, TimeProvider time, WatchHub? hub, CancellationToken cancellationToken)
+    public Deadline(TimeSpan timeout, TimeProvider time, ClientSession? session, CancellationToken cancellationToken)
         : this(cancellationToken)
     {
-        _hub = hub;
+        _session = session;
         if (IsEndless(timeout)) return;
         _remaining = timeout;
         _requests = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -64,7 +64,7 @@ internal sealed class Deadline : IDisposable
         ZabClient zab, string path, TimeSpan timeout, TimeProvider time, Func<Deadline, Task<T?>> attempt,
         CancellationToken cancellationToken) where T : class
     {
-        using var deadline = new Deadline(timeout, time, zab.Hub, cancellationToken);
+        using var deadline = new Deadline(timeout, time, zab.Session, cancellationToken);
         try
         {
             return await attempt(deadline).ConfigureAwait(false);
@@ -72,7 +72,7 @@ internal sealed class Deadline : IDisposable
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var reason = zab.Hub.Reason is { } why ? $" ({why.TrimEnd('.')})" : "";
+            var reason = zab.Session.Reason is { } why ? $" ({why.TrimEnd('.')})" : "";
             throw new OperationTimeoutException(path).Because(
                 $"No server was reachable when the timeout of {Math.Max(0, timeout.TotalSeconds):0.###} s ended{reason}, "
                 + "so it is unknown whether another client holds the lock. Nothing was acquired; try again.");
@@ -93,7 +93,7 @@ internal sealed class Deadline : IDisposable
     {
         cleanup.Forget();
         await cleanup.WaitAsync(Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!cleanup.IsCompleted) _hub?.CleanUp(cleanup);
+        if (!cleanup.IsCompleted) _session?.CleanUp(cleanup);
         if (cleanup.IsFaulted) await cleanup.ConfigureAwait(false);
     }
 
@@ -123,7 +123,7 @@ internal sealed class Deadline : IDisposable
             }
             _isExpired = true;
             // Asynchronously, because neither the timer's thread nor the session's may run continuations.
-            if (_hub is not null) _grace = new ReconnectGrace(_hub, () => _requests!.CancelAsync().Forget());
+            if (_session is not null) _grace = new ReconnectGrace(_session, () => _requests!.CancelAsync().Forget());
             _waits!.CancelAsync().Forget();
         }
     }

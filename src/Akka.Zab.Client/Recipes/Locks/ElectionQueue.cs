@@ -11,7 +11,7 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
 
     public async Task<Hold> LeadAsync(byte[] id, CancellationToken cancellation)
     {
-        using var use = zab.Hub.Outage.Use();
+        using var use = zab.Session.Outage.Use();
         return await MeasuredHold.WaitAsync(
             zab, "election", path, (Line: _line, Id: id),
             static Task<Hold> (joining, cancelled) => joining.Line.HoldAsync(NodeTags.Latch, joining.Id, new Deadline(cancelled))!,
@@ -37,7 +37,7 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
     public async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var use = zab.Hub.Outage.Use();
+        using var use = zab.Session.Outage.Use();
         (bool Told, Candidate? Leader) last = default;
         var line = new Queue<WaitNode>();
         while (true)

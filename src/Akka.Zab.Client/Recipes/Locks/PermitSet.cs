@@ -38,7 +38,7 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
         }
         catch
         {
-            zab.Hub.CleanUp(Nodes.LeaveAsync(permit.WaitNode));
+            zab.Session.CleanUp(Nodes.LeaveAsync(permit.WaitNode));
             throw;
         }
         await deadline.FinishAsync(Nodes.LeaveAsync(permit.WaitNode)).ConfigureAwait(false);

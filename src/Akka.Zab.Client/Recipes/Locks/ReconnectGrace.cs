@@ -7,24 +7,24 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class ReconnectGrace : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly WatchHub _hub;
+    private readonly ClientSession _session;
     private readonly Action _giveUp;
     private readonly IDisposable _states;
     private ITimer? _timer;
     private bool _isOver;
     private bool _isDisposed;
 
-    /// <param name="hub">The connection.</param>
+    /// <param name="session">The session.</param>
     /// <param name="giveUp">Called when the time is over and there is no connection. Must not block.</param>
-    public ReconnectGrace(WatchHub hub, Action giveUp)
+    public ReconnectGrace(ClientSession session, Action giveUp)
     {
-        (_hub, _giveUp) = (hub, giveUp);
-        _states = hub.OnState(OnState);
+        (_session, _giveUp) = (session, giveUp);
+        _states = session.OnState(OnState);
     }
 
     public void Dispose()
     {
-        // The hub calls OnState under its own lock, so this comes before ours.
+        // The session calls OnState under its own lock, so this comes before ours.
         _states.Dispose();
         lock (_lock) _isDisposed = true;
         _timer?.Dispose();
@@ -34,13 +34,13 @@ internal sealed class ReconnectGrace : IDisposable
     {
         if (state != ConnectionState.Disconnected) return;
         // A short session must not expire meanwhile, which would change the exception.
-        var grace = Math.Min(SessionSource.MinConnectTime.Ticks, _hub.Lease.SessionTimeout.Ticks / 2);
-        var left = TimeSpan.FromTicks(grace) - _hub.TimeInState;
+        var grace = Math.Min(SessionSource.MinConnectTime.Ticks, _session.Lease.SessionTimeout.Ticks / 2);
+        var left = TimeSpan.FromTicks(grace) - _session.TimeInState;
         lock (_lock)
         {
             if (_isOver || left <= TimeSpan.Zero) End();
             else if (_timer is null)
-                (_timer = ClientThreads.CreateTimer(_hub.Time, End)).Change(left, Timeout.InfiniteTimeSpan);
+                (_timer = ClientThreads.CreateTimer(_session.Time, End)).Change(left, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class ReconnectGrace : IDisposable
         lock (_lock)
         {
             _isOver = true;
-            if (!_isDisposed && _hub.State == ConnectionState.Disconnected) _giveUp();
+            if (!_isDisposed && _session.State == ConnectionState.Disconnected) _giveUp();
         }
     }
 }

@@ -74,7 +74,8 @@ internal sealed class Reentry
     {
         for (var outer = level.Previous; outer is not null; outer = outer.Previous)
         {
-            if (outer is not { IsOver: false, Lock: { IsHeld: false } lost } || lost.Client.Hub != zab.Hub) continue;
+            if (outer is not { IsOver: false, Lock: { IsHeld: false } lost } || lost.Client.Session != zab.Session)
+                continue;
             // A new server may not have applied the znode's deletion yet.
             await zab.Unordered.SyncAsync(token).ConfigureAwait(false);
             if (await zab.Unordered.ExistsAsync(lost.Path, false, token).ConfigureAwait(false) is null) continue;

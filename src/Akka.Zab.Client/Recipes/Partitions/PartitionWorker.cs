@@ -30,7 +30,7 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
 
         async Task RunInSessionAsync(ZabClient zab)
         {
-            outage = zab.Hub.Outage;
+            outage = zab.Session.Outage;
             var session = new PartitionSession(zab, settings);
             while (true)
             {

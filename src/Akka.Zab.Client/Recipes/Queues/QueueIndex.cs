@@ -13,22 +13,22 @@ internal sealed class QueueIndex : IDisposable
     private const int ShortQueue = 16;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
-    private static readonly ConditionalWeakTable<WatchHub, ConcurrentDictionary<string, QueueIndex>> Idle = [];
+    private static readonly ConditionalWeakTable<ClientSession, ConcurrentDictionary<string, QueueIndex>> Idle = [];
 
-    private readonly WatchHub _hub;
+    private readonly ClientSession _session;
     private readonly ChildWatch _items;
     private readonly ChildWatch _claims;
     private readonly ITimer _idleTimer;
 
     private QueueIndex(ZabClient zab, string items, string claims)
     {
-        (_hub, _items, _claims) = (zab.Hub, new ChildWatch(zab, items), new ChildWatch(zab, claims));
+        (_session, _items, _claims) = (zab.Session, new ChildWatch(zab, items), new ChildWatch(zab, claims));
         // A take keeps the session through an outage; an idle index must not.
         _items.Listener.AllowExpiry();
         _claims.Listener.AllowExpiry();
-        _idleTimer = ClientThreads.CreateTimer(_hub.Time, () =>
+        _idleTimer = ClientThreads.CreateTimer(_session.Time, () =>
         {
-            if (Idle.GetOrCreateValue(_hub).TryRemove(KeyValuePair.Create(items, this))) Dispose();
+            if (Idle.GetOrCreateValue(_session).TryRemove(KeyValuePair.Create(items, this))) Dispose();
         });
     }
 
@@ -40,13 +40,13 @@ internal sealed class QueueIndex : IDisposable
 
     /// <summary>Takes the session's idle index, or creates one. Return or dispose it afterwards.</summary>
     public static QueueIndex Rent(ZabClient zab, string items, string claims) =>
-        Idle.GetOrCreateValue(zab.Hub).TryRemove(items, out var index) ? index : new QueueIndex(zab, items, claims);
+        Idle.GetOrCreateValue(zab.Session).TryRemove(items, out var index) ? index : new QueueIndex(zab, items, claims);
 
     /// <summary>Keeps the index for the next take if the queue is long, and disposes it otherwise.</summary>
     public void Return()
     {
         _idleTimer.Change(IdleTimeout, Timeout.InfiniteTimeSpan);
-        if (_items.Names.Count <= ShortQueue || !Idle.GetOrCreateValue(_hub).TryAdd(_items.Listener.Path, this))
+        if (_items.Names.Count <= ShortQueue || !Idle.GetOrCreateValue(_session).TryAdd(_items.Listener.Path, this))
             Dispose();
     }
 

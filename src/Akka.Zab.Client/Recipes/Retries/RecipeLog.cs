@@ -8,7 +8,7 @@ internal static class RecipeLog
     /// <summary>Writes to the log of a client's host or actor system, if there is one, and to the trace.</summary>
     public static void Warn(ZabClient? zab, string text)
     {
-        zab?.Hub.LogWarning?.Invoke(text);
+        zab?.Session.LogWarning?.Invoke(text);
         Trace.TraceWarning(text);
     }
 }

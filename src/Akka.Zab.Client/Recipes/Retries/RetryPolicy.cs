@@ -51,7 +51,7 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
     public Task PauseAsync(Exception failure, ZabClient? zab, ZabClient? previous, CancellationToken cancellationToken)
     {
         if (failure is not SessionExpiredException && _reported.IsNew(failure)) ReportNew(failure, zab ?? previous);
-        return Backoff.WaitAsync(Time ?? zab?.Hub.Time ?? TimeProvider.System, cancellationToken);
+        return Backoff.WaitAsync(Time ?? zab?.Session.Time ?? TimeProvider.System, cancellationToken);
     }
 
     private void ReportNew(Exception failure, ZabClient? zab)

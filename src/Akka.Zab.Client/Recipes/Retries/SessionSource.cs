@@ -41,7 +41,7 @@ internal sealed class SessionSource
     public void Warn(string text) => RecipeLog.Warn(_latest, text);
 
     /// <summary>Keeps a single client's session through outages, until the result is disposed.</summary>
-    public IDisposable? Use() => Only?.Hub.Outage.Use();
+    public IDisposable? Use() => Only?.Session.Outage.Use();
 
     /// <summary>Waits for a recipe's first load, which an outage ends like a call.</summary>
     public Task WaitForLoadAsync(Task loaded, string path, CancellationToken cancellationToken) =>
@@ -80,7 +80,7 @@ internal sealed class SessionSource
         LoopAsync(
             zab =>
             {
-                if (Renews) zab.Hub.Outage.ExpectSuccessor();
+                if (Renews) zab.Session.Outage.ExpectSuccessor();
                 return attempt(zab);
             },
             policy, cancellationToken);

@@ -11,7 +11,7 @@ internal sealed class AddRouting(TimeProvider time)
     /// <summary>How long the reply to an add replaces the read before the next one.</summary>
     public static readonly TimeSpan ReplyLifetime = TimeSpan.FromMilliseconds(100);
 
-    private static readonly ConditionalWeakTable<WatchHub, AddRouting> BySession = [];
+    private static readonly ConditionalWeakTable<ClientSession, AddRouting> BySession = [];
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, LastReply> _lastReplies = [];
@@ -27,7 +27,8 @@ internal sealed class AddRouting(TimeProvider time)
         }
     }
 
-    public static AddRouting Of(ZabClient zab) => BySession.GetValue(zab.Hub, static hub => new AddRouting(hub.Time));
+    public static AddRouting Of(ZabClient zab) =>
+        BySession.GetValue(zab.Session, static session => new AddRouting(session.Time));
 
     /// <summary>
     /// Returns the version that the last add has just made, if other clients were adding too; otherwise null. Only then

@@ -48,7 +48,7 @@ internal sealed class CompareAndSet(ZabClient zab, string path, CancellationToke
     public async Task PauseAfterConflictAsync()
     {
         var pause = UpdatePacing.PauseAfter(++_conflicts, zab.Random.NextDouble());
-        await Task.Delay(pause, zab.Hub.Time, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(pause, zab.Session.Time, cancellationToken).ConfigureAwait(false);
         // The connected server may not have the rival's write yet.
         await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -10,7 +10,7 @@ internal sealed class LeaderAdd(ZabClient zab, string path, AddRouting routing, 
     /// <exception cref="ConnectionLossException">The outcome, or the sum, is unknown.</exception>
     public async Task<long?> TryAsync(long amount, int version, bool isConditional)
     {
-        var (add, zxidSeen) = (new AddToNumber(path, amount, isConditional ? version : -1), zab.Hub.LastZxid);
+        var (add, zxidSeen) = (new AddToNumber(path, amount, isConditional ? version : -1), zab.Session.LastZxid);
         var reply = await zab.CallAsync(add, CancellationToken.None).ConfigureAwait(false);
         switch (reply)
         {
