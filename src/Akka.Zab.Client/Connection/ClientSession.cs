@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client;
@@ -6,6 +7,7 @@ namespace Akka.Zab.Client;
 internal sealed class ClientSession
 {
     private readonly List<Action<ConnectionState>> _states = [];
+    private readonly ConcurrentDictionary<Type, object> _shared = new(concurrencyLevel: 1, capacity: 7);
     private volatile ConnectionState _state = ConnectionState.Disconnected;
     private long _lastZxid;
     private long _stateSince;
@@ -65,6 +67,13 @@ internal sealed class ClientSession
 
     /// <summary>Completes when the session is over and all calls have ended.</summary>
     public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Returns the session's only instance of a type, which lives as long as this object.</summary>
+    /// <param name="create">Creates it. If first calls race, all results but one are dropped.</param>
+    public T Shared<T>(Func<ClientSession, T> create) where T : class =>
+        (T)(_shared.TryGetValue(typeof(T), out var found) ? found : _shared.GetOrAdd(typeof(T), create(this)));
+
+    public T Shared<T>() where T : class, new() => Shared(static _ => new T());
 
     /// <summary>
     /// Lets the cleanup of an ended attempt continue. If an outage may have ended it, the next attempts wait for the

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
@@ -10,11 +8,6 @@ internal sealed class LastingZnode(ZabClient zab, string path)
 {
     // Curator takes any child for a lock node. This name sorts after the sequence numbers, so it blocks none.
     public const string Keeper = "zab-keep";
-
-    // A server runs this many history queries of a connection at once, and refuses a longer queue.
-    private const int MaxQueries = 4;
-
-    private static readonly ConditionalWeakTable<ClientSession, SemaphoreSlim> Queries = [];
 
     private Create CreateKeeper => new(Paths.Child(path, Keeper), [], zab.DefaultAcl);
 
@@ -73,7 +66,7 @@ internal sealed class LastingZnode(ZabClient zab, string path)
     /// <exception cref="NoNodeException">The znode is gone.</exception>
     private async Task<bool> IsContainerAsync(int? version, CancellationToken cancellationToken)
     {
-        var queries = Queries.GetValue(zab.Session, static _ => new SemaphoreSlim(MaxQueries));
+        var queries = zab.Session.Shared<QuerySlots>();
         await queries.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -95,4 +88,7 @@ internal sealed class LastingZnode(ZabClient zab, string path)
             queries.Release();
         }
     }
+
+    // A server runs this many history queries of a connection at once, and refuses a longer queue.
+    private sealed class QuerySlots() : SemaphoreSlim(4);
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 
 namespace Akka.Zab.Client.Recipes;
@@ -10,8 +9,6 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 internal sealed class SharedCreate
 {
-    private static readonly ConditionalWeakTable<ClientSession, ConcurrentDictionary<string, SharedCreate>> Unsent = [];
-
     private readonly TaskCompletionSource<Exception?> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly byte[] _data;
     private readonly MissingParents _parents;
@@ -24,7 +21,8 @@ internal sealed class SharedCreate
     public static async Task<CreatedReply> CreateAsync(
         ZabClient zab, string path, byte[] data, MissingParents parents, CancellationToken abandoned)
     {
-        var (own, unsent) = (new SharedCreate(data, parents), Unsent.GetOrCreateValue(zab.Session));
+        var own = new SharedCreate(data, parents);
+        var unsent = zab.Session.Shared<ConcurrentDictionary<string, SharedCreate>>();
         while (unsent.GetOrAdd(path, own) is var next && next != own)
         {
             var failure = await next._ended.Task.ConfigureAwait(false);

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>One listing of a wait queue.</summary>
@@ -26,8 +24,6 @@ internal sealed class QueueCache : IDisposable
     // A probe costs about as much as this many names in a listing.
     private const int NamesPerProbe = 8;
 
-    private static readonly ConditionalWeakTable<ZabClient, Dictionary<string, QueueCache>> Caches = [];
-
     private readonly Lock _lock = new();
     private readonly ZabClient _zab;
     private readonly string _path;
@@ -44,7 +40,7 @@ internal sealed class QueueCache : IDisposable
     /// <summary>Returns the cache of a queue, which is kept until all its users have disposed of it.</summary>
     public static QueueCache Open(ZabClient zab, string path, Func<string, WaitNode?> parse)
     {
-        var caches = Caches.GetValue(zab, static _ => new Dictionary<string, QueueCache>(StringComparer.Ordinal));
+        var caches = zab.Session.Shared<Dictionary<string, QueueCache>>();
         lock (caches)
         {
             if (!caches.TryGetValue(path, out var cache)) caches.Add(path, cache = new QueueCache(zab, path, parse));
@@ -124,8 +120,8 @@ internal sealed class QueueCache : IDisposable
 
     public void Dispose()
     {
-        Caches.TryGetValue(_zab, out var caches);
-        lock (caches!)
+        var caches = _zab.Session.Shared<Dictionary<string, QueueCache>>();
+        lock (caches)
             if (--_users == 0) caches.Remove(_path);
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -13,22 +12,21 @@ internal sealed class QueueIndex : IDisposable
     private const int ShortQueue = 16;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
-    private static readonly ConditionalWeakTable<ClientSession, ConcurrentDictionary<string, QueueIndex>> Idle = [];
 
-    private readonly ClientSession _session;
+    private readonly ConcurrentDictionary<string, QueueIndex> _idle;
     private readonly ChildWatch _items;
     private readonly ChildWatch _claims;
     private readonly ITimer _idleTimer;
 
     private QueueIndex(ZabClient zab, string items, string claims)
     {
-        (_session, _items, _claims) = (zab.Session, new ChildWatch(zab, items), new ChildWatch(zab, claims));
+        (_idle, _items, _claims) = (IdleOf(zab), new ChildWatch(zab, items), new ChildWatch(zab, claims));
         // A take keeps the session through an outage; an idle index must not.
         _items.Listener.AllowExpiry();
         _claims.Listener.AllowExpiry();
-        _idleTimer = ClientThreads.CreateTimer(_session.Time, () =>
+        _idleTimer = ClientThreads.CreateTimer(zab.Session.Time, () =>
         {
-            if (Idle.GetOrCreateValue(_session).TryRemove(KeyValuePair.Create(items, this))) Dispose();
+            if (_idle.TryRemove(KeyValuePair.Create(items, this))) Dispose();
         });
     }
 
@@ -40,14 +38,13 @@ internal sealed class QueueIndex : IDisposable
 
     /// <summary>Takes the session's idle index, or creates one. Return or dispose it afterwards.</summary>
     public static QueueIndex Rent(ZabClient zab, string items, string claims) =>
-        Idle.GetOrCreateValue(zab.Session).TryRemove(items, out var index) ? index : new QueueIndex(zab, items, claims);
+        IdleOf(zab).TryRemove(items, out var index) ? index : new QueueIndex(zab, items, claims);
 
     /// <summary>Keeps the index for the next take if the queue is long, and disposes it otherwise.</summary>
     public void Return()
     {
         _idleTimer.Change(IdleTimeout, Timeout.InfiniteTimeSpan);
-        if (_items.Names.Count <= ShortQueue || !Idle.GetOrCreateValue(_session).TryAdd(_items.Listener.Path, this))
-            Dispose();
+        if (_items.Names.Count <= ShortQueue || !_idle.TryAdd(_items.Listener.Path, this)) Dispose();
     }
 
     public async Task RefreshAsync(CancellationToken cancellationToken)
@@ -75,4 +72,7 @@ internal sealed class QueueIndex : IDisposable
         _items.Dispose();
         _claims.Dispose();
     }
+
+    private static ConcurrentDictionary<string, QueueIndex> IdleOf(ZabClient zab) =>
+        zab.Session.Shared<ConcurrentDictionary<string, QueueIndex>>();
 }

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>What the replies to a session's recent adds say about how to send the next. Thread-safe.</summary>
@@ -10,8 +8,6 @@ internal sealed class AddRouting(TimeProvider time)
 
     /// <summary>How long the reply to an add replaces the read before the next one.</summary>
     public static readonly TimeSpan ReplyLifetime = TimeSpan.FromMilliseconds(100);
-
-    private static readonly ConditionalWeakTable<ClientSession, AddRouting> BySession = [];
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, LastReply> _lastReplies = [];
@@ -27,8 +23,7 @@ internal sealed class AddRouting(TimeProvider time)
         }
     }
 
-    public static AddRouting Of(ZabClient zab) =>
-        BySession.GetValue(zab.Session, static session => new AddRouting(session.Time));
+    public static AddRouting Of(ZabClient zab) => zab.Session.Shared(static session => new AddRouting(session.Time));
 
     /// <summary>
     /// Returns the version that the last add has just made, if other clients were adding too; otherwise null. Only then
