@@ -20,36 +20,10 @@ internal sealed class ClientWatches
     /// <summary>A request that asked for a watch was answered.</summary>
     public void Answered(Request request, Reply reply)
     {
-        switch (request)
-        {
-            case GetData { Watch: true } read when reply is DataReply:
-                _data.Add(read.Path);
-                break;
-            case Exists { Watch: true } read when reply is StatReply:
-                _data.Add(read.Path);
-                break;
-            case Exists { Watch: true } read when reply is ErrorReply { Error: ZabError.NoNode }:
-                _exist.Add(read.Path);
-                break;
-            case GetChildren { Watch: true } read when reply is ChildrenReply:
-                _children.Add(read.Path);
-                break;
-            case AddWatch { Mode: AddWatchMode.Persistent } add when reply is DoneReply:
-                _persistent.Add(add.Path);
-                break;
-            case AddWatch { Mode: AddWatchMode.PersistentRecursive } add when reply is DoneReply:
-                _recursive.Add(add.Path);
-                break;
-            case ResumeWatch { Mode: AddWatchMode.Persistent } resume when reply is DoneReply:
-                _persistent.Add(resume.Path);
-                break;
-            case ResumeWatch { Mode: AddWatchMode.PersistentRecursive } resume when reply is DoneReply:
-                _recursive.Add(resume.Path);
-                break;
-            case RemoveWatches remove when reply is DoneReply:
-                Removed(remove.Path, remove.Type);
-                break;
-        }
+        if (WatchRules.SetBy(request, reply) is { } type)
+            (reply is ErrorReply ? _exist : PathsOf(type)).Add(((ReadRequest)request).Path);
+        else if (request is RemoveWatches remove && reply is DoneReply)
+            Removed(remove.Path, remove.Type);
     }
 
     /// <summary>The watched paths, once for each of their watches.</summary>
@@ -58,9 +32,7 @@ internal sealed class ClientWatches
     public bool Has(string path, WatchType type) => type switch
     {
         WatchType.Data => _data.Contains(path) || _exist.Contains(path),
-        WatchType.Children => _children.Contains(path),
-        WatchType.Persistent => _persistent.Contains(path),
-        WatchType.PersistentRecursive => _recursive.Contains(path),
+        WatchType.Children or WatchType.Persistent or WatchType.PersistentRecursive => PathsOf(type).Contains(path),
         _ => Has(path, WatchType.Data) || _children.Contains(path) || _persistent.Contains(path)
             || _recursive.Contains(path),
     };
@@ -68,13 +40,12 @@ internal sealed class ClientWatches
     /// <summary>True if one of the watches reports this event.</summary>
     public bool Covers(WatchEvent fired)
     {
-        var (type, path, _) = fired;
-        if (_persistent.Contains(path)) return true;
-        if (type == WatchEventType.NodeChildrenChanged) return _children.Contains(path);
-        if (Has(path, WatchType.Data) || (type == WatchEventType.NodeDeleted && _children.Contains(path))) return true;
-        if (_recursive.Count == 0) return false;
-        while (path.Length > 1 && !_recursive.Contains(path)) path = ZnodePath.Parent(path);
-        return _recursive.Contains(path);
+        foreach (var type in WatchRules.Types)
+        {
+            if (!WatchRules.Triggers(fired.Type, type)) continue;
+            if (type == WatchType.PersistentRecursive ? IsInSubtree(fired.Path) : Has(fired.Path, type)) return true;
+        }
+        return false;
     }
 
     public void Removed(string path, WatchType type)
@@ -90,22 +61,8 @@ internal sealed class ClientWatches
     /// <summary>A watch has fired: a one-shot one is gone.</summary>
     public void Fired(WatchEvent fired)
     {
-        switch (fired.Type)
-        {
-            case WatchEventType.NodeCreated:
-            case WatchEventType.NodeDataChanged:
-                _data.Remove(fired.Path);
-                _exist.Remove(fired.Path);
-                break;
-            case WatchEventType.NodeDeleted:
-                _data.Remove(fired.Path);
-                _exist.Remove(fired.Path);
-                _children.Remove(fired.Path);
-                break;
-            case WatchEventType.NodeChildrenChanged:
-                _children.Remove(fired.Path);
-                break;
-        }
+        if (WatchRules.Triggers(fired.Type, WatchType.Data)) Removed(fired.Path, WatchType.Data);
+        if (WatchRules.Triggers(fired.Type, WatchType.Children)) Removed(fired.Path, WatchType.Children);
     }
 
     /// <summary>
@@ -138,6 +95,21 @@ internal sealed class ClientWatches
             lists = new List<string>[Kinds];
             bytes = 0;
         }
+    }
+
+    private HashSet<string> PathsOf(WatchType type) => type switch
+    {
+        WatchType.Data => _data,
+        WatchType.Children => _children,
+        WatchType.Persistent => _persistent,
+        _ => _recursive,
+    };
+
+    private bool IsInSubtree(string path)
+    {
+        if (_recursive.Count == 0) return false;
+        while (path.Length > 1 && !_recursive.Contains(path)) path = ZnodePath.Parent(path);
+        return _recursive.Contains(path);
     }
 
     private IEnumerable<(int Kind, string Path)> All()
