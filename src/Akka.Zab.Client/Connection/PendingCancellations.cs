@@ -11,7 +11,7 @@ internal sealed class PendingCancellations(TimeProvider time)
     private readonly Stack<CancellationTokenSource> _sources = new();
     private volatile bool _isEmpty = true;
 
-    /// <inheritdoc cref="CancelThreads.Enqueue"/>
+    /// <inheritdoc cref="BlockingThreads.Cancel(CancellationTokenSource, CancellationTokenSource)"/>
     public void Add(CancellationTokenSource source, CancellationTokenSource? after = null)
     {
         ClientThreads.BeginCancel(source, time, after);

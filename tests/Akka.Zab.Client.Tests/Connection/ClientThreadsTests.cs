@@ -41,14 +41,14 @@ public class ClientThreadsTests
     public async Task One_thread_cancels_a_backlog_with_one_spare_and_passes_on_no_context()
     {
         var started = new List<ThreadStart>();
-        var threads = new CancelThreads(started.Add);
+        var threads = new BlockingThreads(started.Add);
         var local = new AsyncLocal<int>();
         var seen = new List<int>();
         for (var i = 0; i < 1000; i++)
         {
             var source = new CancellationTokenSource();
             source.Token.UnsafeRegister(_ => seen.Add(local.Value++), null);
-            threads.Enqueue(source, null);
+            threads.Cancel(source, null);
         }
 
         await Task.Run(Assert.Single(started).Invoke).WaitAsync(Hang.Limit);
@@ -58,14 +58,16 @@ public class ClientThreadsTests
     }
 
     [Fact]
-    public void Tokens_are_cancelled_when_no_thread_can_start()
+    public async Task Tokens_are_cancelled_and_tasks_run_when_no_thread_can_start()
     {
-        var threads = new CancelThreads(static _ => throw new InsufficientMemoryException());
+        var threads = new BlockingThreads(static _ => throw new InsufficientMemoryException());
         using CancellationTokenSource first = new(), second = new();
 
-        threads.Enqueue(first, null);
-        threads.Enqueue(second, after: first);
+        threads.Cancel(first, null);
+        threads.Cancel(second, after: first);
 
         Assert.True(first.IsCancellationRequested && second.IsCancellationRequested);
+        var running = new TaskFactory(threads).StartNew(static () => Thread.CurrentThread.IsThreadPoolThread);
+        Assert.True(await running.WaitAsync(Hang.Limit));
     }
 }

@@ -53,7 +53,7 @@ internal sealed class PartitionRunner(
     private async Task WorkAsync(Hold hold, CancellationToken stop)
     {
         // A simulation, which has another clock, needs everything on the pool.
-        var scheduler = session.Time == TimeProvider.System ? BlockingWorkScheduler.Instance : TaskScheduler.Default;
+        var scheduler = session.Time == TimeProvider.System ? BlockingThreads.ForWork : TaskScheduler.Default;
         var running = Task.Factory.StartNew(
             () => work(partition, hold, stop), stop,
             TaskCreationOptions.DenyChildAttach | TaskCreationOptions.HideScheduler, scheduler).Unwrap();
