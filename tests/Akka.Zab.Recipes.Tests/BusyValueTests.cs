@@ -118,9 +118,11 @@ public sealed class BusyValueTests(Ensembles ensembles) : TestsOfEnsembles(ensem
         var other = await Client(Via.Wire);
         await using var zab = await ConnectAsync(new FixedRandom(0));
         var (attempts, next) = (0, Task.CompletedTask);
-        var queued = new TaskCompletionSource();
+        TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously), queued = new();
 
-        var starved = new ZabValue(zab, Path).UpdateAsync(Conflict, Patient);
+        // If the read is answered before it is awaited, the callback runs on the caller's thread.
+        var starved = Task.Run(() => new ZabValue(zab, Path).UpdateAsync(Conflict, Patient));
+        await entered.Task.WaitAsync(Patient);
         next = new ZabValue(zab, Path).UpdateAsync(static _ => [1], Patient);
         queued.SetResult();
 
@@ -129,6 +131,7 @@ public sealed class BusyValueTests(Ensembles ensembles) : TestsOfEnsembles(ensem
 
         byte[] Conflict(byte[]? _)
         {
+            entered.TrySetResult();
             queued.Task.Wait(Patient);
             if (++attempts == 4) next.Wait(Patient);
             if (attempts >= 4) return [];
