@@ -77,6 +77,32 @@ public sealed class ServerLogTests : IDisposable
         Assert.Equal([Log], Directory.GetFiles(Path.GetDirectoryName(Log)!));
     }
 
+    [ToolFact("/proc/self/stat")]
+    [Trait("Tier", "System")]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public void No_rotation_is_attempted_in_a_folder_that_cannot_be_written()
+    {
+        Write(static log => log.Info("one"));
+        var folder = new DirectoryInfo(Path.GetDirectoryName(Log)!);
+        var (mode, settings) = (folder.UnixFileMode, new LogSettings(default, default, false, false, Log, 2, 1));
+        File.SetUnixFileMode(_files.Folder, (UnixFileMode)0b111_101_101);
+        File.SetUnixFileMode(Log, (UnixFileMode)0b110_110_110);
+        folder.UnixFileMode = (UnixFileMode)0b101_101_101;
+
+        // Root ignores permissions, so this thread accesses files as the user nobody.
+        var user = setfsuid(65534);
+        try
+        {
+            using var target = LogTargets.ForFile(Log, settings, _files.PathOf("data"), _files.PathOf("zab.conf"));
+            Assert.IsNotType<NLog.Targets.FileTarget>(target);
+        }
+        finally
+        {
+            _ = setfsuid(user);
+            folder.UnixFileMode = mode;
+        }
+    }
+
     /// <summary>A connection to the test stands in for the journal's socket.</summary>
     [Theory]
     [Trait("Tier", "System")]
@@ -107,6 +133,9 @@ public sealed class ServerLogTests : IDisposable
 
         Assert.Matches(expected, line);
     }
+
+    [System.Runtime.InteropServices.DllImport("libc")]
+    private static extern int setfsuid(int user);
 
     private void Write(Action<ServerLog> write, bool isJson = false, int keep = 9, int maxBytes = 1 << 20)
     {
