@@ -77,7 +77,11 @@ internal sealed class FollowClaim<T>(
             }
             var (message, whenRead) = feeds.MessageOf(key.Path, sent = state);
             Send(message);
-            await Mailboxes.Mark(key.Owner).WaitAsync(stop).ConfigureAwait(false);
+            var handled = Mailboxes.Mark(key.Owner);
+            // The actor has usually finished before there is more to send, so this order saves two thread switches.
+            stop.ThrowIfCancellationRequested();
+            await Task.WhenAny(changed, _repeated.Task).ConfigureAwait(false);
+            await handled.WaitAsync(stop).ConfigureAwait(false);
             // An unread message may be in a stash. It may also have been ignored, so the wait is limited.
             if (await WaitAsync(whenRead, unreadPauses.Next(), stop).ConfigureAwait(false)) unreadPauses.Reset();
         }
