@@ -196,7 +196,7 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
     {
         ServiceInstance[] instances = [new("a", new Uri("a", UriKind.Relative)), new("b", new Uri("http://b"))];
 
-        Assert.Equal("b", Assert.Single(Targets.Of(new Lookup("orders"), instances)).Host);
+        Assert.Equal("b", Assert.Single(new Targets(instances).Resolve(new Lookup("orders")).Addresses).Host);
     }
 
     [Fact]

@@ -143,12 +143,14 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
             },
             Instance("d", "http://[::1]:80") with { Healthy = false },
         ];
-        Assert.Equal([new("h1", 80), new("h2"), new("h3", 80)], Targets.Of(new Lookup("s"), instances));
-        Assert.Equal([new("h1", 81)], Targets.Of(new Lookup("s", "admin"), instances));
-        Assert.Equal([new("h1", 80), new("h2")], Targets.Of(new Lookup("s", null, "tcp"), instances));
-        Assert.Equal([new("h1", 81)], Targets.Of(new Lookup("s", "Admin", "TCP"), instances));
+        var targets = new Targets(instances);
+        Assert.Equal([new("h1", 80), new("h2"), new("h3", 80)], targets.Resolve(new Lookup("s")).Addresses);
+        Assert.Equal([new("h1", 81)], targets.Resolve(new Lookup("s", "admin")).Addresses);
+        Assert.Equal([new("h1", 80), new("h2")], targets.Resolve(new Lookup("s", null, "tcp")).Addresses);
+        Assert.Equal([new("h1", 81)], targets.Resolve(new Lookup("s", "Admin", "TCP")).Addresses);
         Assert.Equal([new Target("::1", 80, IPAddress.IPv6Loopback)],
-            Targets.Of(new Lookup("s"), [instances[3] with { Healthy = true }]));
+            new Targets([instances[3] with { Healthy = true }]).Resolve(new Lookup("s")).Addresses);
+        Assert.Same(targets.Resolve(new Lookup("s", "admin")), targets.Resolve(new Lookup("s", "admin")));
     }
 
     [Theory]

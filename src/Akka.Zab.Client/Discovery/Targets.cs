@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using Akka.Discovery;
@@ -5,19 +6,25 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Discovery;
 
-/// <summary>Which instances a look-up asks for, and where they are.</summary>
-internal static class Targets
+/// <summary>One state of a service's instances, and the answers to its lookups. Thread-safe.</summary>
+internal sealed class Targets(IReadOnlyList<ServiceInstance> instances)
 {
-    /// <summary>Where in an instance's metadata the port of a name stands.</summary>
+    /// <summary>The prefix of the metadata keys that name ports.</summary>
     public const string PortPrefix = "port.";
 
     private const string Protocol = "protocol";
 
-    /// <summary>The targets, in the order of the instances.</summary>
-    public static IEnumerable<ServiceDiscovery.ResolvedTarget> Of(
-        Lookup lookup, IReadOnlyList<ServiceInstance> instances)
+    private readonly ConcurrentDictionary<(string?, string?), ServiceDiscovery.Resolved> _answers = [];
+
+    public IReadOnlyList<ServiceInstance> Instances => instances;
+
+    /// <summary>Returns the matching targets, in the order of the instances. Each answer is built once.</summary>
+    public ServiceDiscovery.Resolved Resolve(Lookup lookup) => _answers.GetOrAdd(
+        (lookup.PortName, lookup.Protocol), _ => new(lookup.ServiceName, Matching(lookup)));
+
+    private IEnumerable<ServiceDiscovery.ResolvedTarget> Matching(Lookup lookup)
     {
-        foreach (var instance in instances)
+        foreach (var instance in Instances)
         {
             if (!instance.Healthy || !instance.Address.IsAbsoluteUri || !Speaks(instance, lookup.Protocol)) continue;
             if (PortOf(instance, lookup.PortName) is not { } port) continue;

@@ -12,13 +12,13 @@ internal sealed class WatchedService(
     Action<Exception> report, CancellationToken stop)
 {
     private readonly Lock _lock = new();
-    private Task<IReadOnlyList<ServiceInstance>>? _latest;
+    private Task<Targets>? _latest;
 
-    /// <summary>As they were last seen; if nobody follows them yet, when they have been read.</summary>
+    /// <summary>Returns the last known instances. The first call starts the watch, and waits for them.</summary>
     /// <exception cref="ZabException">They could not be read.</exception>
-    public Task<IReadOnlyList<ServiceInstance>> InstancesAsync()
+    public Task<Targets> InstancesAsync()
     {
-        TaskCompletionSource<IReadOnlyList<ServiceInstance>> first;
+        TaskCompletionSource<Targets> first;
         lock (_lock)
         {
             if (_latest is not null) return _latest;
@@ -30,7 +30,7 @@ internal sealed class WatchedService(
         return first.Task;
     }
 
-    private async Task FollowAsync(TaskCompletionSource<IReadOnlyList<ServiceInstance>> first)
+    private async Task FollowAsync(TaskCompletionSource<Targets> first)
     {
         var policy = new RetryPolicy(RetryScope.Transient) { Report = report, ReportsOutages = true };
         try
@@ -57,8 +57,9 @@ internal sealed class WatchedService(
             await foreach (var instances in watch(zab).ConfigureAwait(false))
             {
                 policy.Reset();
-                lock (_lock) _latest = Task.FromResult(instances);
-                first.TrySetResult(instances);
+                var targets = new Targets(instances);
+                lock (_lock) _latest = Task.FromResult(targets);
+                first.TrySetResult(targets);
             }
         }
     }

@@ -82,8 +82,7 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
         var service = _services.GetOrAdd(lookup.ServiceName, Watch);
         try
         {
-            var instances = await service.InstancesAsync().WaitAsync(resolveTimeout).ConfigureAwait(false);
-            return new Resolved(lookup.ServiceName, Targets.Of(lookup, instances));
+            return (await service.InstancesAsync().WaitAsync(resolveTimeout).ConfigureAwait(false)).Resolve(lookup);
         }
         catch (TimeoutException)
         {

@@ -40,7 +40,7 @@ public sealed class BackgroundFailureTests(OneServer server) : MessageTest(serve
         await service.InstancesAsync();
 
         Assert.Same(_failure, await reported.Task.WaitAsync(Timeout));
-        await OneServer.UntilAsync(async () => (await service.InstancesAsync()).Count == 1);
+        await OneServer.UntilAsync(async () => (await service.InstancesAsync()).Instances.Count == 1);
 
         async IAsyncEnumerable<IReadOnlyList<ServiceInstance>> WatchAsync(ZabClient zab)
         {

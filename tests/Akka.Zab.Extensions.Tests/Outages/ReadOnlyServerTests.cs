@@ -110,15 +110,15 @@ public sealed class ReadOnlyServerTests : IAsyncLifetime
         var service = new WatchedService(
             new SessionSource(sessions), zab => new ZabServiceRegistry(zab, "/services").WatchAsync("orders"),
             OnError, stop.Token);
-        Assert.Single(await service.InstancesAsync());
+        Assert.Single((await service.InstancesAsync()).Instances);
         var known = service.InstancesAsync();
 
         await ReplaceSessionAsync(hasGoneBack: () => service.InstancesAsync() != known);
 
-        Assert.Single(await service.InstancesAsync());
+        Assert.Single((await service.InstancesAsync()).Instances);
         await HealAsync();
         await registry.RegisterAsync("orders", new ServiceInstance("b", new Uri("http://b")));
-        await OneServer.UntilAsync(async () => (await service.InstancesAsync()).Count == 2);
+        await OneServer.UntilAsync(async () => (await service.InstancesAsync()).Instances.Count == 2);
         await stop.CancelAsync();
     }
 
