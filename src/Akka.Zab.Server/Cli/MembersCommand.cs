@@ -25,6 +25,10 @@ internal static class MembersCommand
 
     private const string AddDetails = """
         The suffix ;HOST:PORT publishes a client address, with which Curator replaces its connection string.
+
+        A server whose settings name none of its stored addresses does not contact those, until a server calls from
+        there. To move a server back to such an address, name it in this command. If 'zab members list' still shows
+        that address, the command changes nothing, so put it into the settings instead.
         """;
 
     private const string RemoveDetails = "An id that is not a member gets a warning, and the command still succeeds.";

@@ -15,7 +15,8 @@ internal static class ExportCommand
         It needs READ permission on every znode, and ADMIN on those with a digest ACL. An existing file must be
         empty or an export, and is replaced only by a complete export. With --output, --json applies to the summary.
 
-        A large subtree is kept in TMPDIR. With --from, the whole backup is loaded into memory.
+        A large subtree is kept in TMPDIR. With --from, the whole backup is loaded into memory. A container that
+        stays because of its written data is exported as persistent.
         """;
 
     public static Command Create()
