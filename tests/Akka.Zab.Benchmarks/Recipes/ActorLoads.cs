@@ -85,7 +85,7 @@ internal static class ActorLoads
         static bool IsVacancy(object message) => message is FollowedLeader { Leader: null };
     }
 
-    private static IActorRef StartOwner(LoadRun run) => Listener.Start(run.Actors, static _ => { });
+    private static IActorRef StartOwner(LoadRun run) => StartListener(run.Actors, static _ => { });
 
     /// <summary>Actors that all receive the same messages.</summary>
     private sealed class Audience
@@ -96,7 +96,7 @@ internal static class ActorLoads
         private int _missing;
 
         public Audience(ActorSystem system, int count) =>
-            _actors = [.. Enumerable.Range(0, count).Select(_ => Listener.Start(system, OnMessage))];
+            _actors = [.. Enumerable.Range(0, count).Select(_ => StartListener(system, OnMessage))];
 
         /// <summary>Sends a request from each actor.</summary>
         public Task Send(IActorRef target, Func<IActorRef, object> request)
@@ -120,11 +120,11 @@ internal static class ActorLoads
         }
     }
 
+    private static IActorRef StartListener(ActorSystem system, Action<object> onMessage) =>
+        system.ActorOf(Props.Create(() => new Listener(onMessage)));
+
     private sealed class Listener(Action<object> onMessage) : UntypedActor
     {
-        public static IActorRef Start(ActorSystem system, Action<object> onMessage) =>
-            system.ActorOf(Props.Create(() => new Listener(onMessage)));
-
         protected override void OnReceive(object message) => onMessage(message);
     }
 }
