@@ -22,7 +22,7 @@ public sealed partial class ZabClient
     /// <summary>
     /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after a disconnect or
     /// when another process takes over. The events are delivered like those of other watches. Servers retain the latest
-    /// 16,384 changes, but at most 16 MiB of them, or 1/64 of <c>akka.zab.memory.available</c> if that is less. A
+    /// 16,384 transactions, but at most 16 MiB of them, or 1/64 of <c>akka.zab.memory.available</c> if that is less. A
     /// server has none from before the snapshot that it last loaded.
     /// </summary>
     /// <param name="path">The znode's absolute path; it need not exist.</param>

@@ -14,8 +14,8 @@ namespace Akka.Zab.Hosting;
 /// expiries. Each materialization has its own session, and materializes the zxid after which it reports changes.
 /// </summary>
 /// <remarks>
-/// At most 4,096 events are buffered for a slow consumer; the rest are replayed from the servers, which retain their latest 16,384
-/// changes, but at most 16 MiB of them.
+/// At most 4,096 events are buffered for a slow consumer; the rest are replayed from the servers, which retain their
+/// latest 16,384 transactions, but at most 16 MiB of them.
 /// If they no longer have the next one, the stream fails with a <see cref="ZabException"/> whose error is
 /// <see cref="ZabError.ChangesForgotten"/>. It also fails if its first connection does, and with <see cref="UnimplementedException"/>
 /// on Apache ZooKeeper. Later outages only delay it. A zxid that the servers have not reached fails like a forgotten
