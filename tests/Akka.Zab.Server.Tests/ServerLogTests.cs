@@ -50,6 +50,32 @@ public sealed class ServerLogTests : IDisposable
     public void A_wrong_format_string_does_not_fail_the_logger() => Assert.Null(Record.Exception(static () =>
         new AkkaLogger().Tell(new Info("source", typeof(string), FormattableStringFactory.Create("{1}")), null)));
 
+    [Fact]
+    public void A_warning_counts_the_entries_that_could_not_be_written()
+    {
+        var (lines, isFull) = (new List<string>(), true);
+        var log = new ServerLog(new NLog.Targets.MethodCallTarget(
+            "disk", (entry, _) => lines.Add(isFull ? throw new IOException("Full") : entry.Message)));
+
+        Array.ForEach(["one", "two", "three"], log.Info);
+        isFull = false;
+        Array.ForEach(["four", "five"], log.Info);
+
+        Assert.Equal(["3 log entries are missing here, because they could not be written.", "four", "five"], lines);
+    }
+
+    [Theory, InlineData("data", true), InlineData("#${level}", false)]
+    public void A_removed_folder_is_created_again_unless_it_is_the_data_folder(string dataFolder, bool isCreated)
+    {
+        var settings = new LogSettings(default, default, false, false, Log, 1 << 20, 9);
+        using var target = LogTargets.ForFile(Log, settings, _files.PathOf(dataFolder), _files.PathOf("zab.conf"));
+        Directory.Delete(Path.GetDirectoryName(Log)!, recursive: true);
+
+        new ServerLog(target).Info("one");
+
+        Assert.Equal(isCreated, File.Exists(Log));
+    }
+
     [Theory]
     [InlineData(2, "zab.log=g zab.rotated-01.log=cd zab.rotated-02.log=ef")]
     [InlineData(0, "zab.log=g zab.rotated-00.log=f")]

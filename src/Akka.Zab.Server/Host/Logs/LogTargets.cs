@@ -30,7 +30,9 @@ internal static class LogTargets
     public static Target ForFile(string file, LogSettings settings, string dataFolder, string settingsFile)
     {
         var path = Path.GetFullPath(file);
-        var stream = OpenFile(path, dataFolder, settingsFile);
+        var inside = Path.TrimEndingDirectorySeparator(dataFolder) + Path.DirectorySeparatorChar;
+        var isInDataFolder = path.StartsWith(inside, StringComparison.Ordinal);
+        var stream = OpenFile(path, isInDataFolder ? dataFolder : null, settingsFile);
         if (!stream.CanSeek || !CanRotate(path)) return ForStream(stream, LogFormat.Of(settings.IsJson));
         stream.Dispose();
         return new FileTarget
@@ -38,7 +40,7 @@ internal static class LogTargets
             Layout = LogFormat.Of(settings.IsJson),
             FileName = Layout.FromLiteral(path),
             // A data folder that was moved or deleted must not come back.
-            CreateDirs = false,
+            CreateDirs = !isInDataFolder,
             // NLog would remove each # from a literal.
             ArchiveFileName = Layout.FromMethod(_ => path),
             // NLog deletes the files that match. Its own pattern would match another server's log, such as zab_2.log.
@@ -61,14 +63,13 @@ internal static class LogTargets
         new("stream", (entry, _) => stream.Write(Encoding.UTF8.GetBytes(layout.Render(entry) + Environment.NewLine)));
 
     /// <summary>NLog hides its errors, so a file that cannot be written is refused here.</summary>
-    private static FileStream OpenFile(string path, string dataFolder, string settingsFile)
+    private static FileStream OpenFile(string path, string? dataFolder, string settingsFile)
     {
         try
         {
             OutputFile.VerifyLog(path, settingsFile);
             // A log in the data folder is opened first, and must not create that folder with the default mode.
-            var inside = Path.TrimEndingDirectorySeparator(dataFolder) + Path.DirectorySeparatorChar;
-            if (path.StartsWith(inside, StringComparison.Ordinal)) OwnerOnly.CreateFolder(dataFolder);
+            if (dataFolder is not null) OwnerOnly.CreateFolder(dataFolder);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             return new(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         }
