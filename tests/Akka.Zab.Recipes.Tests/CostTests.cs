@@ -68,7 +68,8 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 
         await (await SubtreeImport.PlanAsync(zab, export, "/copy")).ApplyAsync();
 
-        Assert.InRange(relay.Requests, 1, 20);
+        // The history answers in pieces of 200 ms, so the number of all requests depends on timing.
+        Assert.InRange(relay.Reads, 1, 5);
         Assert.Equal(200, (await zab.GetChildrenAsync("/copy")).Names.Count);
     }
 

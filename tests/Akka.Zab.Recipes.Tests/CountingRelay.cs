@@ -1,4 +1,5 @@
 using System.Net;
+using Akka.Zab.Client.Jute;
 
 namespace Akka.Zab.Recipes.Tests;
 
@@ -7,10 +8,14 @@ internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
 {
     private long _bytes;
     private long _requests;
+    private long _reads;
 
     public long BytesReceived => Interlocked.Read(ref _bytes);
 
     public long Requests => Interlocked.Read(ref _requests);
+
+    /// <summary>The requests for the data, stat or ACL of one znode.</summary>
+    public long Reads => Interlocked.Read(ref _reads);
 
     /// <summary>Receives the number of each request before it is forwarded.</summary>
     public Action<long>? OnRequest { get; set; }
@@ -28,6 +33,8 @@ internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
             // Pings have a negative xid.
             if (IntAt(frame, 0) <= 0) return frame;
             var number = Interlocked.Increment(ref _requests);
+            if ((OpCode)IntAt(frame, 4) is OpCode.Exists or OpCode.GetData or OpCode.GetAcl)
+                Interlocked.Increment(ref _reads);
             OnRequest?.Invoke(number);
             if (number == DropsRepliesFrom) Volatile.Write(ref isDropping, true);
             return frame;
