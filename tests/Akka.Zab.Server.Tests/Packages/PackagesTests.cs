@@ -148,7 +148,8 @@ public sealed class PackagesTests : IDisposable
             select DocCommentId.GetDocCommentId(member);
         var all = IdsIn(File.OpenRead(Path.ChangeExtension(client.Location, "xml")));
 
-        Assert.Equal(all.Intersect(visible), IdsIn(package.Entries.Single(e => e.Name == "Akka.Zab.Client.xml").Open()));
+        Assert.Equal(
+            all.Intersect(visible), IdsIn(package.Entries.Single(e => e.Name == "Akka.Zab.Client.xml").Open()));
 
         static bool IsVisible(MethodDefinition method) => method.IsPublic || method.IsFamily;
 
