@@ -57,6 +57,20 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
     }
 
     [Fact]
+    public async Task A_take_from_a_short_queue_sets_no_watch()
+    {
+        var other = await Client(Via.Wire);
+        await new ZabQueue(other, "/q").EnqueueAsync([]);
+        await other.CreateAsync("/q/claims", []);
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options);
+
+        await using var item = await new ZabQueue(zab, "/q").TakeAsync(Patient);
+
+        Assert.Equal(0, relay.AddedWatches);
+    }
+
+    [Fact]
     public async Task An_import_to_a_missing_path_reads_none_of_its_znodes()
     {
         var other = await Client(Via.Wire);

@@ -9,6 +9,7 @@ internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
     private long _bytes;
     private long _requests;
     private long _reads;
+    private long _addedWatches;
 
     public long BytesReceived => Interlocked.Read(ref _bytes);
 
@@ -16,6 +17,9 @@ internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
 
     /// <summary>The requests for the data, stat or ACL of one znode.</summary>
     public long Reads => Interlocked.Read(ref _reads);
+
+    /// <summary>The requests for a persistent watch.</summary>
+    public long AddedWatches => Interlocked.Read(ref _addedWatches);
 
     /// <summary>Receives the number of each request before it is forwarded.</summary>
     public Action<long>? OnRequest { get; set; }
@@ -35,6 +39,7 @@ internal sealed class CountingRelay(IPEndPoint server) : FrameRelay(server)
             var number = Interlocked.Increment(ref _requests);
             if ((OpCode)IntAt(frame, 4) is OpCode.Exists or OpCode.GetData or OpCode.GetAcl)
                 Interlocked.Increment(ref _reads);
+            if ((OpCode)IntAt(frame, 4) is OpCode.AddWatch) Interlocked.Increment(ref _addedWatches);
             OnRequest?.Invoke(number);
             if (number == DropsRepliesFrom) Volatile.Write(ref isDropping, true);
             return frame;

@@ -8,8 +8,8 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 internal sealed class QueueIndex : IDisposable
 {
-    // Listing a queue this short costs less than sending every change to every consumer.
-    private const int ShortQueue = 16;
+    /// <summary>Listing a queue this short costs less than sending every change to every consumer.</summary>
+    public const int ShortQueue = 16;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
