@@ -10,6 +10,8 @@ namespace Akka.Zab.Server.Host;
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
+    public const string TimeoutWarning = "The shutdown timed out; exiting without completing it.";
+
     /// <summary>Longer than a graceful shutdown, and shorter than the 10 s after which Docker kills a container.</summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(8);
 
@@ -85,7 +87,7 @@ internal sealed class StopSignal : IDisposable
 
     private static void End()
     {
-        ServerLog.WriteLast(static log => log.Warn("The shutdown timed out; exiting without completing it."));
+        ServerLog.WriteLast(static log => log.Warn(TimeoutWarning));
         Environment.Exit(ExitCode.Ok);
     }
 }
