@@ -12,7 +12,7 @@ using Microsoft.Playwright;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>A reference to a replaced tree keeps all of its data in memory, so nothing may store one.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class OldTreeTests
 {
     private readonly List<(string When, WeakReference Tree)> _trees = [];

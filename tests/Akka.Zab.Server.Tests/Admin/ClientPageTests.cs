@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Selections and actions on the Sessions and Locks pages, in a browser that is not logged in.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class ClientPageTests
 {
     private const string Close = "Close this session…";

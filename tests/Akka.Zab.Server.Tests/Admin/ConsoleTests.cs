@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The console in a real browser, Debian's chromium.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed partial class ConsoleTests
 {
     private static readonly LocatorAssertionsToHaveTextOptions _soon = new() { Timeout = 15_000 };

@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The first view of the History page, in a browser that is not logged in.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class LatestChangesTests
 {
     private const string JustBefore = "how it was just before [^.]+ UTC";

@@ -9,7 +9,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>TLS and logins on a secure port.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class LoginTests : IDisposable
 {
     private readonly Authority _authority = new();

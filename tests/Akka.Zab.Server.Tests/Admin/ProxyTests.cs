@@ -10,7 +10,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The console in Chromium, behind Debian's nginx with the manual's configuration.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class ProxyTests : IDisposable
 {
     private const string Login = "ann:secret";

@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The HTTPS console of three servers from <c>zab init</c>, in a browser.</summary>
-[Trait("Tier", "System")]
+[Trait("Tier", "System"), Collection(nameof(BrowserCollection))]
 public sealed class SecuredConsoleTests
 {
     [ToolFact]
