@@ -13,6 +13,25 @@ internal static class Mailboxes
     {
         Mailbox.MessageQueue: UnboundedMessageQueue or UnboundedDequeMessageQueue, Props.RouterConfig: NoRouter,
     }
-        ? actor.Ask(new Identify(null), Timeout.InfiniteTimeSpan)
+        ? Marker.SendTo(local)
         : Task.CompletedTask;
+
+    /// <summary>Receives the answer. An <c>Ask</c> would also register a temporary actor, which is slow.</summary>
+    private sealed class Marker(IActorRefProvider provider) : MinimalActorRef
+    {
+        private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override IActorRefProvider Provider => provider;
+
+        public override ActorPath Path => field ??= provider.TempPath();
+
+        public static Task SendTo(IInternalActorRef actor)
+        {
+            var marker = new Marker(actor.Provider);
+            actor.Tell(new Identify(null), marker);
+            return marker._answered.Task;
+        }
+
+        protected override void TellInternal(object message, IActorRef sender) => _answered.TrySetResult();
+    }
 }
