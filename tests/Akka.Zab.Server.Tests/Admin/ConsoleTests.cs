@@ -160,10 +160,7 @@ public sealed partial class ConsoleTests
     }
 
     /// <exception cref="MissingException">Chromium is not installed.</exception>
-    internal static string FindBrowser() =>
-        Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(static folder => Path.Combine(folder, "chromium"))
-            .FirstOrDefault(File.Exists)
-            ?? throw new MissingException("There is no chromium on the PATH.");
+    internal static string FindBrowser() => SearchPath.Require("chromium");
 
     [GeneratedRegex("Server [0-9] became the leader")]
     private static partial Regex TookOver();

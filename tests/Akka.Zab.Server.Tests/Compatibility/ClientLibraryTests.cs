@@ -25,8 +25,7 @@ public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
     private const string Python = "/usr/bin/python3";
     private const string KazooRecipes = "/usr/lib/python3/dist-packages/kazoo/recipe/lock.py";
 
-    private const string Node = "/usr/bin/node";
-    private const string Npm = "/usr/bin/npm";
+    private const int NodeVersion = 26;
     private const string NodeClient = "node-zookeeper-client@1.1.3";
 
     // Both ensembles run the same classes.
@@ -82,15 +81,21 @@ public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
             await _runner.RunAsync(program, ScenarioRunner.Hosts);
         }
 
-        [ToolFact(Node, Npm)]
+        [ToolFact]
         public async Task The_client_for_Node_completes_its_scenario()
         {
+            var node = SearchPath.Require("node");
+            if (Version.Parse((await new Command(node, "-p", "process.versions.node").OutputAsync()).Trim()).Major
+                < NodeVersion)
+            {
+                throw new MissingException($"{node} is older than Node.js {NodeVersion}.");
+            }
             var (exitCode, _) = await ScenarioRunner.ToolAsync(
-                Npm, "install", "--prefix", _folder, "--no-audit", "--no-fund", "--silent", "--ignore-scripts",
-                "--fetch-retries=0", NodeClient);
+                SearchPath.Require("npm"), "install", "--prefix", _folder, "--no-audit", "--no-fund", "--silent",
+                "--ignore-scripts", "--fetch-retries=0", NodeClient);
             if (exitCode != 0) throw new MissingException($"npm could not install {NodeClient}.");
             await _runner.RunAsync(
-                Node, ScenarioRunner.File("scenario.js"), ScenarioRunner.Hosts,
+                node, ScenarioRunner.File("scenario.js"), ScenarioRunner.Hosts,
                 Path.Combine(_folder, "node_modules", "node-zookeeper-client"));
         }
     }
