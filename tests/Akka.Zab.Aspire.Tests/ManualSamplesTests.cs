@@ -9,23 +9,16 @@ public class ManualSamplesTests
     [Fact]
     public void A_project_references_the_server_and_waits_for_it()
     {
-        var builder = DistributedApplication.CreateBuilder();
+        using var folder = new TestFolder();
+        var project = Directory.CreateDirectory(Path.Combine(folder, "Orders")).FullName;
+        File.WriteAllText(Path.Combine(project, "Orders.csproj"), "<Project />");
+        var builder = DistributedApplication.CreateBuilder(
+            new DistributedApplicationOptions { ProjectDirectory = Path.Combine(folder, "AppHost") });
 
         var zab = builder.AddZab("zab");
-        builder.AddProject<Projects.Orders>("orders").WithReference(zab).WaitFor(zab);
+        builder.AddDotnetProject("orders", "../Orders/Orders.csproj").WithReference(zab).WaitFor(zab);
 
         var orders = builder.Resources.Single(resource => resource.Name == "orders");
         Assert.Contains(orders.Annotations.OfType<WaitAnnotation>(), wait => wait.Resource == zab.Resource);
-    }
-
-    /// <summary>Stands in for the classes that Aspire's SDK generates.</summary>
-    private static class Projects
-    {
-        public sealed class Orders : IProjectMetadata
-        {
-            public string ProjectPath => "Orders.csproj";
-
-            public LaunchSettings LaunchSettings { get; } = new();
-        }
     }
 }

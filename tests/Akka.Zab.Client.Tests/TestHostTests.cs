@@ -13,7 +13,5 @@ public sealed class TestHostTests
         Assert.Equal(isTurkish ? "ı 1,5" : "i 1.5", $"I {1.5}".ToLower(CultureInfo.CurrentCulture));
         if (Environment.GetEnvironmentVariable("ZAB_TEST_SYSTEM") is { } system)
             Assert.True(OperatingSystem.IsOSPlatform(system), $"The tests do not run on {system}.");
-        if (Environment.GetEnvironmentVariable("ZAB_TEST_DOTNET") is { } version)
-            Assert.Equal(version, $"{Environment.Version}");
     }
 }

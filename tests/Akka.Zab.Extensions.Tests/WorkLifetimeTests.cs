@@ -134,17 +134,12 @@ public sealed class WorkLifetimeTests(DenyOpenServer server)
     [Theory]
     [InlineData(typeof(IOException))]
     [InlineData(typeof(TaskCanceledException))]
-    public async Task A_failed_leader_service_sets_the_exit_code(Type failure)
+    public async Task A_failed_leader_service_fails_the_host(Type failure)
     {
         using var host = await BuildAsync("leader");
         await StartAsync(host);
-        Environment.ExitCode = 0;
         _end.SetException((Exception)Activator.CreateInstance(failure)!);
-        var thrown = await Record.ExceptionAsync(() => host.WaitForShutdownAsync().WaitAsync(Hang.Limit));
-        // From .NET 11 on, the host also rethrows the failure.
-        Assert.Equal(Environment.Version.Major >= 11 ? failure : null, thrown?.GetType());
-        Assert.Equal(1, Environment.ExitCode);
-        Environment.ExitCode = 0;
+        await Assert.ThrowsAsync(failure, () => host.WaitForShutdownAsync().WaitAsync(Hang.Limit));
     }
 
     [Fact, Trait("Tier", "System")]

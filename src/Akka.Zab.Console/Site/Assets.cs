@@ -40,7 +40,6 @@ internal static class Assets
 
     private static Asset? Load(string name)
     {
-        if (name == BlazorScript.Name) name = BlazorScript.ResourceFor(Environment.Version.Major);
         using var resource = typeof(Assets).Assembly.GetManifestResourceStream(name);
         if (resource is null) return null;
         var packed = new MemoryStream();

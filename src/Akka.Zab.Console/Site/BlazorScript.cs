@@ -1,18 +1,13 @@
 namespace Akka.Zab.Pages.Site;
 
-/// <summary>Chooses Blazor's script. Components such as <c>Virtualize</c> need that of the running runtime.</summary>
+/// <summary>Blazor's embedded script. Components such as <c>Virtualize</c> need that of the running runtime.</summary>
 internal static class BlazorScript
 {
-    public const string Name = "blazor.web.js";
+    private const int Runtime = 11;
 
-    private const int NewestRuntime = 11;
-
-    /// <summary>Returns the embedded resource for a major version of .NET.</summary>
-    public static string ResourceFor(int runtime) => $"blazor.web.{Math.Min(runtime, NewestRuntime)}.js";
-
-    /// <summary>Returns a warning if that version has no script of its own; otherwise null.</summary>
-    public static string? WarningFor(int runtime) => runtime <= NewestRuntime
+    /// <summary>Returns a warning if a major version of .NET is not that of the script; otherwise null.</summary>
+    public static string? WarningFor(int runtime) => runtime == Runtime
         ? null
-        : $"The console supports .NET 10 to {NewestRuntime}, but this server runs on .NET {runtime}, so some pages may "
-            + "fail. Install the ASP.NET Core 10 runtime, or upgrade zab.";
+        : $"The console supports .NET {Runtime}, but this server runs on .NET {runtime}, so some pages may fail. "
+            + $"Install the ASP.NET Core {Runtime} runtime, or upgrade zab.";
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Zab.Pages.Frame;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Forms;
@@ -9,6 +10,7 @@ namespace Akka.Zab.Pages.Znodes;
 /// Transfers values from and to the browser as streams. A single message that is too large would close the page's
 /// connection.
 /// </summary>
+[SuppressMessage("Usage", "BL0016", Justification = "TryAsync catches the failures of the calls that it runs.")]
 internal static class BrowserData
 {
     /// <summary>Reads a text area as UTF-8.</summary>

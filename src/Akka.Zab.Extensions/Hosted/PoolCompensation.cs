@@ -4,7 +4,7 @@ namespace Akka.Zab.Extensions;
 
 /// <summary>
 /// Raises the thread pool's minimum by one while a blocking call or a starting service occupies a pool thread, because
-/// the pool replaces only about two blocked threads a second. Since .NET 10, <see cref="BackgroundService"/> calls
+/// the pool replaces only about two blocked threads a second. <see cref="BackgroundService"/> calls
 /// <c>ExecuteAsync</c> with <c>Task.Run</c>, which no scheduler can redirect.
 /// </summary>
 internal sealed class PoolCompensation

@@ -33,11 +33,6 @@ internal sealed partial class RegistrationService(
         {
             // Off the list.
         }
-        catch
-        {
-            ErrorExit.SetIfHostStops(lifetime);
-            throw;
-        }
     }
 
     private ServiceInstance Reachable(ServiceInstance instance)

@@ -175,7 +175,7 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
         var policy = new Client.Remoting.Trust("", PathOf("ca/ca.pem"), "", log).Policy([]);
         var failure = await Assert.ThrowsAsync<AuthenticationException>(() => tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions { TargetHost = "orders", CertificateChainPolicy = policy }));
-        Assert.Contains("NotValidForUsage", failure.Message);
+        Assert.Contains("NotValidForUsage", failure.GetBaseException().Message);
     }
 
     private static async Task<string> IdsAsync(ZabClient client) => string.Join(',', (await client.WhoAmIAsync())

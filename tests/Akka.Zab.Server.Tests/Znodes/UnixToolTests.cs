@@ -12,7 +12,8 @@ public sealed class UnixToolTests(ScriptServer server) : IClassFixture<ScriptSer
         await server.Client.CreateAsync("/kept", [1]);
         Assert.StartsWith("zab: The value is missing.", await server.RunAsync("echo piped | $ZAB set /kept", 2));
         Assert.Contains("too large for a znode", await server.RunAsync("$ZAB set /kept - </dev/zero", 1));
-        Assert.Contains("Standard input is closed", await server.RunAsync("$ZAB set /kept - <&-", 1));
+        // The runtime itself refuses to start without standard input.
+        await server.RunAsync("! $ZAB set /kept - <&-");
         Assert.Equal(0, (await server.Client.GetDataAsync("/kept")).Stat.Version);
         await server.RunAsync("$ZAB set /kept ''");
         Assert.Empty((await server.Client.GetDataAsync("/kept")).Data ?? []);
