@@ -75,6 +75,31 @@ public sealed class WireReattachTests : ActorTest
     }
 
     [Fact]
+    public async Task A_failed_connect_says_why_the_certificate_of_the_server_was_refused()
+    {
+        using var unknown = new Authority();
+        using var certificate = unknown.Sign("CN=server");
+        var connecting = ZabClient.ConnectAsync(
+            $"127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}",
+            new ZabClientOptions
+            {
+                Tls = new(),
+                Time = _time,
+                AttemptTimeout = TimeSpan.FromHours(2),
+                ConnectTimeout = TimeSpan.FromHours(1),
+            });
+        using var first = await NextConnectionAsync();
+        await using var tls = new SslStream(first.GetStream());
+        await Record.ExceptionAsync(() => tls.AuthenticateAsServerAsync(certificate));
+        using var second = await NextConnectionAsync();
+
+        _time.Advance(TimeSpan.FromHours(1));
+
+        var failure = await Assert.ThrowsAnyAsync<ZabException>(() => connecting.WaitAsync(Patience));
+        Assert.Contains("The remote certificate is invalid", failure.Message);
+    }
+
+    [Fact]
     public async Task The_next_address_of_a_name_is_tried_when_one_accepts_and_stays_silent()
     {
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port;

@@ -125,6 +125,11 @@ internal sealed class WireSocket : IDisposable
             encrypted.AuthenticateAsClient(own);
             return encrypted;
         }
+        catch (AuthenticationException e) when (e.InnerException is not null)
+        {
+            // Only the innermost exception names the cause, such as an untrusted certificate.
+            throw new AuthenticationException(e.GetBaseException().Message, e);
+        }
         catch (IOException e)
         {
             throw new AuthenticationException("it closed the connection during the TLS handshake; check that this port has TLS", e);
