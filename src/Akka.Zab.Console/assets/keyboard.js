@@ -67,6 +67,10 @@
             return;
         }
         const nearest = Math.min(top, Math.max(list.scrollTop, bottom - list.clientHeight));
+        if (nearest === list.scrollTop) return;
+        // After the End key, Virtualize keeps the list at its bottom until it sees the user scroll.
+        list.dispatchEvent(new Event('wheel'));
         list.scrollTop = Math.abs(nearest - list.scrollTop) <= height ? nearest : top - list.clientHeight / 2;
+        list.dispatchEvent(new Event('scroll'));
     };
 })();
