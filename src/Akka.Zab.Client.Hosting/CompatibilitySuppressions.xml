@@ -4,15 +4,15 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Hosting.ZabFSharpHostingExtensions</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Hosting.ZabClientHostingExtensions.WithZabDiscovery(Akka.Hosting.AkkaConfigurationBuilder)</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,141 +4,141 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.ClientOutput</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.ClientOutputs</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.ClientRequests</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.CloseSession</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Connect</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Connected</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.ConnectRefused</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Detach</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Disconnected</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.DisconnectReason</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Leadership.Resign</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Leadership.StandAgain</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.NumberedRequest</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Ping</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.Refused</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.SaslLogin</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.SaslReply</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Client.SetWatches</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Client.Leadership.ZabLeadership.Start(Akka.Actor.IActorRefFactory,Akka.Zab.Client.ZabClient,System.String,Akka.Actor.IActorRef,System.String)</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Client.Leadership.ZabLeadership.Start(Akka.Actor.IActorRefFactory,System.Func{System.Threading.CancellationToken,System.Threading.Tasks.ValueTask{Akka.Zab.Client.ZabClient}},System.String,Akka.Actor.IActorRef,System.String)</Target>
-    <Left>lib/net10.0/Akka.Zab.Client.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Client.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Client.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

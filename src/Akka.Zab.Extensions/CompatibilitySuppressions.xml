@@ -4,8 +4,8 @@
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>F:Akka.Zab.Extensions.WorkStopOrder.First</Target>
-    <Left>lib/net10.0/Akka.Zab.Extensions.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Extensions.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Extensions.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Extensions.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

@@ -4,50 +4,50 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Hosting.ZabClientActorHostingExtensions</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Hosting.ZabDiscoveryOptions</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Hosting.ZabLeaseOption</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Akka.Zab.Hosting.ZabSource</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabClient(Akka.Hosting.AkkaConfigurationBuilder,System.String,System.Nullable{System.TimeSpan})</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabDiscovery(Akka.Hosting.AkkaConfigurationBuilder,System.Action{Akka.Zab.Hosting.ZabDiscoveryOptions})</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.Hosting.ZabAkkaHostingExtensions.WithZabSeedNodes(Akka.Hosting.AkkaConfigurationBuilder,System.String)</Target>
-    <Left>lib/net10.0/Akka.Zab.Hosting.dll</Left>
-    <Right>lib/net10.0/Akka.Zab.Hosting.dll</Right>
+    <Left>lib/net11.0/Akka.Zab.Hosting.dll</Left>
+    <Right>lib/net11.0/Akka.Zab.Hosting.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>
