@@ -18,20 +18,23 @@ internal static class Work
         await stage.AllAsync([SendAsync("a"), SendAsync("b"), TakeAsync(), TakeAsync(), TakeAsync()]);
         var lost = added.Where(item => !done.Contains(item) && !maybeDone.Contains(item)).ToArray();
         if (lost.Length > 0) throw new InvalidOperationException($"{lost.Length} items are lost: {lost[0]}.");
-        await stage.NothingIsLeftAsync("/q/items", "/q/claims", "/q/takers");
+        await stage.NothingIsLeftAsync("/q/items", "/q/claims", "/q/takers", "/q/sent");
 
         async Task SendAsync(string name)
         {
             var place = new Place(stage);
+            // A queue that is kept deletes each receipt with its next item.
+            var queues = new Dictionary<Process, ZabQueue>();
             for (var i = 0; !stage.IsOver; i++)
             {
                 var process = await place.ProcessAsync();
+                queues.TryAdd(process, new ZabQueue(process.Zab, "/q", process));
                 var item = $"{name}{i}";
                 await KeepOnAsync(process, stage, async () =>
                 {
                     try
                     {
-                        await new ZabQueue(process.Zab, "/q", process).EnqueueAsync(
+                        await queues[process].EnqueueAsync(
                             Encoding.UTF8.GetBytes(item), stage.Chance.Next(3),
                             TimeSpan.FromMicroseconds(
                                 stage.Chance.Next(3) == 0 ? stage.World.Spread(0, 3_000_000) : 0));
