@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Subtrees;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Recipes.Tests;
 
@@ -68,6 +69,33 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         await using var item = await new ZabQueue(zab, "/q").TakeAsync(Patient);
 
         Assert.Equal(0, relay.AddedWatches);
+    }
+
+    [Fact]
+    public async Task A_take_reads_its_item_without_waiting_for_the_reply_to_its_claim()
+    {
+        var other = await Client(Via.Wire);
+        await new ZabQueue(other, "/q").EnqueueAsync([]);
+        await other.CreateAsync("/q/claims", []);
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        // The clock stands still, so the client does not reconnect to get the missing replies.
+        var time = new FakeTimeProvider();
+        var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options with { Time = time });
+        // Three stats and two listings precede the claim.
+        var claim = relay.Requests + 6;
+        relay.DropsRepliesFrom = claim;
+
+        var taking = new ZabQueue(zab, "/q").TakeAsync(Patient);
+
+        await OneServer.UntilAsync(() => relay.Requests == claim + 2);
+        await Children(other, "/q/claims", 1);
+        Assert.False(taking.IsCompleted);
+        var closing = zab.DisposeAsync().AsTask();
+        await OneServer.UntilAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return closing.IsCompleted;
+        });
     }
 
     [Fact]

@@ -40,23 +40,13 @@ public class QueueCleanupTests(Ensembles ensembles) : TestsOfEnsembles(ensembles
     [Fact]
     public async Task An_item_that_cannot_be_read_is_not_left_claimed()
     {
-        var zab = await Client(Via.Wire);
-        var queue = new ZabQueue(zab, "/q");
-        await queue.EnqueueAsync([]);
-        var item = "/q/items/" + (await zab.GetChildrenAsync("/q/items")).Names[0];
-        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        await using var taker = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
-        var name = Encoding.UTF8.GetBytes(item);
-        // The first request that names the item claims it, and the second reads it.
-        var requests = 0;
-        var reading = proxy.StallAt(frames => frames.AsSpan().IndexOf(name) >= 0 && ++requests == 2);
-        var taking = new ZabQueue(taker, "/q").TakeAsync(Patient);
-        await reading.WaitAsync(Patient);
+        await new ZabQueue(await Client(Via.Wire), "/q").EnqueueAsync(new byte[100_000]);
+        await using var taker = await ZabClient.ConnectAsync(
+            Ensembles.Address(Via.Wire) + Root, DenyOpenServer.Options with { MaxFrame = 70_000 });
 
-        await zab.SetAclAsync(item, [new Acl(Permissions.Admin, "world", "anyone")]);
-        proxy.Become(Fault.None);
+        var failure = await Assert.ThrowsAnyAsync<ZabException>(() => new ZabQueue(taker, "/q").TakeAsync(Patient));
 
-        await Assert.ThrowsAsync<NoAuthException>(() => taking);
+        Assert.Equal(ZabError.MarshallingError, failure.Error);
         await NoEphemeralsAsync(taker, "/q");
     }
 
