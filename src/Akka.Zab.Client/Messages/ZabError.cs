@@ -20,7 +20,8 @@ public enum ZabError
 
     /// <summary>
     /// The request could not be parsed, is not allowed in this context, or exceeds the server's limit; or the reply
-    /// exceeds <c>MaxFrame</c>. Apache ZooKeeper closes the connection on an oversized request instead.
+    /// exceeds <c>MaxFrame</c>. Apache ZooKeeper closes the connection on an oversized request instead. After three
+    /// such losses, the client refuses requests of that size for a minute.
     /// </summary>
     MarshallingError = -5,
 
