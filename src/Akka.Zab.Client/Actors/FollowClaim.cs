@@ -3,7 +3,10 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Actors;
 
-/// <summary>Sends the states of a feed to one actor, no faster than that actor handles them.</summary>
+/// <summary>
+/// Sends the states of a feed to one actor, no faster than that actor handles them. Whatever may allow the next message
+/// calls <see cref="Deliver"/>, so a change wakes no task for each follower.
+/// </summary>
 internal sealed class FollowClaim<T>(
     ClaimContext context, Feeds<T> feeds, Claims.Key key, object request, IActorRef firstSender)
     : Claim(context) where T : class?
@@ -13,8 +16,14 @@ internal sealed class FollowClaim<T>(
 
     private readonly Lock _lock = new();
     private readonly HashSet<IActorRef> _senders = [firstSender];
-    private volatile TaskCompletionSource _repeated = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RetryBackoff _repeatPauses = new(), _unreadPauses = new();
+    private WatchedState<T>? _states;
+    private MailboxMarker? _marker;
+    private ITimer? _repeatTimer;
+    private (T State, Task WhenRead)? _sent;
     private long? _sentAt;
+    private TimeSpan _repeatPause;
+    private bool _isInFlight;
     private bool _isOver;
 
     protected override TimeSpan SuccessorDelay => TimeLeftOf(SuccessorInterval);
@@ -25,75 +34,86 @@ internal sealed class FollowClaim<T>(
         {
             if (_isOver) return false;
             _senders.Add(sender);
-            _repeated.TrySetResult();
+            Deliver();
             return true;
         }
     }
 
     protected override async Task RunAsync(CancellationToken stop)
     {
-        var feed = feeds.Open(key.Path);
+        var feed = feeds.Open(key.Path, Deliver);
         try
         {
             await feed.Loaded.WaitAsync(stop).ConfigureAwait(false);
-            await DeliverAsync(feed.States, stop).ConfigureAwait(false);
+            lock (_lock) _states = feed.States;
+            Deliver();
+            await feed.Notifying.WaitAsync(stop).ConfigureAwait(false);
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            Send(new Status.Failure(e, request));
+            End(e);
         }
         catch (Exception)
         {
-            if (IsAbandoned) Send(new Status.Failure(Withdrawn($"Following {key.Path}"), request));
+            End(IsAbandoned ? Withdrawn($"Following {key.Path}") : null);
         }
         finally
         {
-            await feeds.CloseAsync(feed).ConfigureAwait(false);
+            await feeds.CloseAsync(feed, Deliver).ConfigureAwait(false);
         }
     }
 
-    private async Task DeliverAsync(WatchedState<T> states, CancellationToken stop)
+    /// <summary>Sends the current state, if the actor is ready for it, and it is new or was requested again.</summary>
+    private void Deliver()
     {
-        // A cancelled WaitAsync would leave the WhenAny below attached to a feed that outlives this claim.
-        using var waking = stop.Register(() => _repeated.TrySetResult());
-        RetryBackoff repeatPauses = new(), unreadPauses = new();
-        var sent = states.Current;
-        for (var isFirst = true; ; isFirst = false)
+        lock (_lock)
         {
-            stop.ThrowIfCancellationRequested();
-            var (state, changed) = states.Observe();
-            if (isFirst || !feeds.IsSame(sent, state))
-            {
-                repeatPauses.Reset();
-            }
-            else if (!_repeated.Task.IsCompleted)
-            {
-                await Task.WhenAny(changed, _repeated.Task).ConfigureAwait(false);
-                continue;
-            }
-            else if (await WaitAsync(changed, repeatPauses.Next(), stop).ConfigureAwait(false))
-            {
-                continue;
-            }
-            var (message, whenRead) = feeds.MessageOf(key.Path, sent = state);
+            if (_states is null || _isInFlight || _isOver || IsStopped) return;
+            var state = _states.Current;
+            if (_sent is not { } sent || !feeds.IsSame(sent.State, state)) _repeatPauses.Reset();
+            else if (_senders.Count == 0 || TryPostponeRepeat()) return;
+            var (message, whenRead) = feeds.MessageOf(key.Path, state);
+            (_sent, _isInFlight, _repeatPause) = ((state, whenRead), true, _repeatPauses.Next());
             Send(message);
-            var handled = Mailboxes.Mark(key.Owner);
-            // The actor has usually finished before there is more to send, so this order saves two thread switches.
-            stop.ThrowIfCancellationRequested();
-            await Task.WhenAny(changed, _repeated.Task).ConfigureAwait(false);
-            await handled.WaitAsync(stop).ConfigureAwait(false);
-            // An unread message may be in a stash. It may also have been ignored, so the wait is limited.
-            if (await WaitAsync(whenRead, unreadPauses.Next(), stop).ConfigureAwait(false)) unreadPauses.Reset();
+            (_marker ??= new MailboxMarker(key.Owner, () => OnHandledAsync().Forget())).Send();
         }
     }
 
-    /// <summary>Waits for a task until an interval has passed since the last message. True if it completed.</summary>
-    private async ValueTask<bool> WaitAsync(Task task, TimeSpan interval, CancellationToken stop)
+    private bool TryPostponeRepeat()
     {
-        await task.WaitAsync(TimeLeftOf(interval), Context.Options.Time, stop)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stop.ThrowIfCancellationRequested();
-        return task.IsCompleted;
+        if (TimeLeftOf(_repeatPause) is not { Ticks: > 0 } left) return false;
+        _repeatTimer ??= Context.Options.Time.CreateTimer(
+            _ => Deliver(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        // Timers round down to milliseconds.
+        _repeatTimer.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+        return true;
+    }
+
+    private async Task OnHandledAsync()
+    {
+        var whenRead = _sent!.Value.WhenRead;
+        // An unread message may be in a stash. It may also have been ignored, so the wait is limited.
+        if (!whenRead.IsCompleted)
+        {
+            await whenRead.WaitAsync(TimeLeftOf(_unreadPauses.Next()), Context.Options.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        lock (_lock)
+        {
+            if (whenRead.IsCompleted) _unreadPauses.Reset();
+            _isInFlight = false;
+            Deliver();
+        }
+    }
+
+    private void End(Exception? failure)
+    {
+        lock (_lock)
+        {
+            _isOver = true;
+            _repeatTimer?.Dispose();
+            if (failure is not null) Send(new Status.Failure(failure, request));
+        }
     }
 
     private TimeSpan TimeLeftOf(TimeSpan interval) =>
@@ -103,17 +123,10 @@ internal sealed class FollowClaim<T>(
 
     private void Send(object message)
     {
-        IActorRef[] senders;
-        lock (_lock)
-        {
-            _isOver = message is Status.Failure;
-            _senders.Remove(key.Owner);
-            senders = [.. _senders];
-            _senders.Clear();
-            if (_repeated.Task.IsCompleted) _repeated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        }
+        IActorRef[] others = _senders.Count == 0 ? [] : [.. _senders.Except([key.Owner])];
+        _senders.Clear();
         _sentAt = Context.Options.Time.GetTimestamp();
         key.Owner.Answer(message, Context.Self);
-        foreach (var sender in senders) sender.Answer(message, Context.Self);
+        foreach (var sender in others) sender.Answer(message, Context.Self);
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
@@ -23,6 +24,30 @@ public sealed class FollowPacingTests(OneServer server) : MessageTest(server), I
         mayContinue.SetResult();
 
         Assert.Equal(Writes, await seen.NextAsync<byte>());
+    }
+
+    [Fact]
+    public async Task A_crowd_learns_each_leader_beside_a_follower_that_is_busy()
+    {
+        var (zab, seen, mayContinue) = (await StartAsync(1), new Probe(Sys), new TaskCompletionSource());
+        var busy = Sys.ActorOf(Props.Create(() => new BusyObserver(seen.Ref, mayContinue.Task)));
+        zab.Tell(new FollowLeader("/leader", busy));
+        Assert.Null((await seen.NextAsync<FollowedLeader>()).Leader);
+        var crowd = Enumerable.Range(0, 200).Select(_ => new Probe(Sys)).ToArray();
+        foreach (var one in crowd) await one.AskAsync<FollowedLeader>(zab, new FollowLeader("/leader", one.Ref));
+
+        await using (await new ZabElection(Other, "/leader", "first").LeadAsync()) await ExpectAsync("first");
+        await ExpectAsync(null);
+        await using var second = await new ZabElection(Other, "/leader", "second").LeadAsync();
+        await ExpectAsync("second");
+        mayContinue.SetResult();
+
+        Assert.Equal("second", (await seen.NextAsync<FollowedLeader>()).Leader?.Id);
+
+        async Task ExpectAsync(string? id)
+        {
+            foreach (var one in crowd) Assert.Equal(id, (await one.NextAsync<FollowedLeader>()).Leader?.Id);
+        }
     }
 
     [Fact]
@@ -152,6 +177,15 @@ public sealed class FollowPacingTests(OneServer server) : MessageTest(server), I
                 await mayContinue;
             });
         }
+    }
+
+    private sealed class BusyObserver : ReceiveActor
+    {
+        public BusyObserver(IActorRef seen, Task mayContinue) => ReceiveAsync<FollowedLeader>(async leader =>
+        {
+            seen.Tell(leader);
+            await mayContinue;
+        });
     }
 
     private sealed class Stashing : ReceiveActor, IWithUnboundedStash

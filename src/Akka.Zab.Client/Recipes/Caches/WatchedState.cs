@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 
 namespace Akka.Zab.Client.Recipes;
@@ -17,7 +16,6 @@ internal sealed class WatchedState<T>(T first) where T : class?
     // The source has no timer, and is not disposed so that several callers can stop at once.
     private readonly CancellationTokenSource _stop = new();
     private Task _following = Task.CompletedTask;
-    private TaskCompletionSource? _changed;
     private volatile T _current = first;
     private Exception? _failure;
     private volatile bool _ended;
@@ -38,21 +36,6 @@ internal sealed class WatchedState<T>(T first) where T : class?
         {
             _current = state;
             foreach (var reader in _readers) reader.Writer.TryWrite(state);
-            _changed?.TrySetResult();
-            _changed = null;
-        }
-    }
-
-    /// <summary>
-    /// Returns the current state, and a task that completes at the next one or at the end of the watch loop. Throws
-    /// once that loop has ended.
-    /// </summary>
-    public (T State, Task Changed) Observe()
-    {
-        lock (_lock)
-        {
-            if (_ended) ExceptionDispatchInfo.Throw(_failure ?? new OperationCanceledException());
-            return (_current, (_changed ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task);
         }
     }
 
@@ -145,7 +128,6 @@ internal sealed class WatchedState<T>(T first) where T : class?
             _ended = true;
             _failure = failure;
             foreach (var reader in _readers) reader.Writer.TryComplete(failure);
-            _changed?.TrySetResult();
         }
         if (failure is null) _loaded.TrySetCanceled();
         else if (_loaded.TrySetException(failure)) _loaded.Task.Forget();
