@@ -217,10 +217,7 @@ public sealed class MonitoringTests : IDisposable
     private static IEnumerable<string> Matches(string text, string pattern) =>
         Regex.Matches(text, pattern).Select(match => match.Value);
 
-    private static Command Promtool(params string[] arguments) =>
-        Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, "promtool")))
-            ? new Command(["promtool", .. arguments])
-            : throw new MissingException("promtool is not installed.");
+    private static Command Promtool(params string[] arguments) => new([SearchPath.Require("promtool"), .. arguments]);
 
     private static async Task PassAsync(params string[] arguments)
     {

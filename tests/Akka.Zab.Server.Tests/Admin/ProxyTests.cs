@@ -25,7 +25,7 @@ public sealed class ProxyTests : IDisposable
     [ToolFact]
     public async Task The_console_is_live_under_a_listed_name_and_says_when_it_is_not()
     {
-        var (chromium, program) = (ConsoleTests.FindBrowser(), FindNginx());
+        var (chromium, program) = (ConsoleTests.FindBrowser(), SearchPath.Require("nginx", "/usr/sbin"));
         using var certificate = _authority.Sign("CN=127.0.0.1");
         await using var server = await AdminServer.StartAsync(
             $$"""
@@ -60,10 +60,6 @@ public sealed class ProxyTests : IDisposable
         Assert.Equal(HttpStatusCode.SwitchingProtocols, await UpgradeAsync($"https://localhost:{_port}"));
         Assert.Equal(HttpStatusCode.Forbidden, await UpgradeAsync("https://other.example"));
     }
-
-    private static string FindNginx() => $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':')
-        .Select(static folder => Path.Combine(folder, "nginx")).FirstOrDefault(File.Exists)
-        ?? throw new MissingException("There is no nginx on the PATH.");
 
     private string Configure(AdminServer server, X509Certificate2 certificate)
     {
