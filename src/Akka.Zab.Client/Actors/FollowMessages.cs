@@ -32,7 +32,8 @@ public sealed record Follow(string Path, IActorRef Follower);
 
 /// <summary>
 /// Follows the leader of an election, without being a candidate. The follower receives a <see cref="FollowedLeader"/>
-/// now, and another for each new leader. Delivery, repeats and failures are as for <see cref="Follow"/>.
+/// now, and another for each new leader. Delivery, repeats and failures are as for <see cref="Follow"/>, except that
+/// stashing does not slow the messages down.
 /// </summary>
 /// <param name="Path">The election's znode, which need not exist.</param>
 /// <param name="Follower">A local actor. It follows until it stops, or sends <see cref="Unfollow"/>.</param>
