@@ -78,6 +78,8 @@ internal static class Work
                 process.Die();
                 return;
             }
+            // After a long outage the client releases a lost hold itself, even if the servers have kept its session.
+            var isLostInOutage = item.Lost.IsCancellationRequested && process.Zab.State == ConnectionState.Disconnected;
             try
             {
                 if (stage.Chance.Next(10) > 0)
@@ -94,9 +96,9 @@ internal static class Work
                 await item.DisposeAsync();
                 throw;
             }
-            catch (ZabException e) when (e.Error == ZabError.NoNode && stage.HasExpired(process))
+            catch (ZabException e) when (e.Error == ZabError.NoNode && (isLostInOutage || stage.HasExpired(process)))
             {
-                // Too late: it is another's.
+                // The item is delivered again.
             }
             await item.DisposeAsync();
         });
