@@ -60,9 +60,7 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
     [Fact]
     public async Task A_take_from_a_short_queue_sets_no_watch()
     {
-        var other = await Client(Via.Wire);
-        await new ZabQueue(other, "/q").EnqueueAsync([]);
-        await other.CreateAsync("/q/claims", []);
+        await CreateReadyItemAsync();
         using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
         await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options);
 
@@ -74,9 +72,7 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
     [Fact]
     public async Task A_take_reads_its_item_without_waiting_for_the_reply_to_its_claim()
     {
-        var other = await Client(Via.Wire);
-        await new ZabQueue(other, "/q").EnqueueAsync([]);
-        await other.CreateAsync("/q/claims", []);
+        var other = await CreateReadyItemAsync();
         using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
         // The clock stands still, so the client does not reconnect to get the missing replies.
         var time = new FakeTimeProvider();
@@ -113,6 +109,15 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         // The history answers in pieces of 200 ms, so the number of all requests depends on timing.
         Assert.InRange(relay.Reads, 1, 5);
         Assert.Equal(200, (await zab.GetChildrenAsync("/copy")).Names.Count);
+    }
+
+    /// <summary>Creates a queue whose one item needs no mutex, and returns the producer's client.</summary>
+    private async Task<ZabClient> CreateReadyItemAsync()
+    {
+        var other = await Client(Via.Wire);
+        await new ZabQueue(other, "/q").EnqueueAsync([]);
+        await other.CreateAsync("/q/claims", []);
+        return other;
     }
 
     private async Task<(long Requests, long Bytes)> MeasureAsync(string recipe, string path, int size)

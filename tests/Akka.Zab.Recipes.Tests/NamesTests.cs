@@ -126,7 +126,5 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         Assert.True(await zab.ExistsAsync("/names/names") is not { } left || left.ChildCount == 0);
     }
 
-    public static TheoryData<Via> OverTheWire => Ensembles.OverTheWire;
-
     private async Task<ZabNames> Names(Via via, string owner) => new(await Client(via), "/names", owner);
 }

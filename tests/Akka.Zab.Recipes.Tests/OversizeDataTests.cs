@@ -6,8 +6,6 @@ namespace Akka.Zab.Recipes.Tests;
 /// <summary>Recipes that repeat a lost write, with data above the servers' limit.</summary>
 public class OversizeDataTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 {
-    public static TheoryData<Via> OverTheWire => Ensembles.OverTheWire;
-
     [Theory, MemberData(nameof(OverTheWire))]
     public async Task The_call_fails_and_the_session_stays_usable(Via via)
     {

@@ -11,8 +11,6 @@ public class QueueReceiptTests(Ensembles ensembles) : TestsOfEnsembles(ensembles
 {
     private readonly FakeTimeProvider _time = new();
 
-    public static TheoryData<Via> OverTheWire => Ensembles.OverTheWire;
-
     [Theory, MemberData(nameof(OverTheWire))]
     public async Task Successive_puts_take_one_request_each_and_the_last_receipt_is_deleted_later(Via via)
     {

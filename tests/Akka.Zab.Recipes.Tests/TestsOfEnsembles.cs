@@ -14,6 +14,8 @@ public abstract class TestsOfEnsembles(Ensembles ensembles) : IClassFixture<Ense
 
     public static TheoryData<Via> All => Ensembles.All;
 
+    public static TheoryData<Via> OverTheWire => Ensembles.OverTheWire;
+
     /// <summary>The timeout that ends a test that hangs.</summary>
     protected static TimeSpan Patience => TimeSpan.FromSeconds(90);
 
