@@ -100,24 +100,39 @@ public sealed class WireReattachTests : ActorTest
     }
 
     [Fact]
-    public async Task The_next_address_of_a_name_is_tried_when_one_accepts_and_stays_silent()
+    public async Task A_distant_address_of_a_name_is_reached_when_a_near_one_accepts_and_stays_silent()
     {
-        var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
-        // Without IPv6 the first address fails at once, and must be passed over as well.
-        using var frozen = TryListen(IPAddress.IPv6Loopback, port);
-        var connecting = ZabClient.ConnectAsync($"ensemble.test:{port}", new ZabClientOptions
+        using var frozen = TryListen(IPAddress.IPv6Loopback) ?? TryListen(IPAddress.Loopback)!;
+        var (near, distant) = (((IPEndPoint)frozen.LocalEndpoint).Address, IPAddress.Parse("127.0.0.2"));
+        var options = new ZabClientOptions
         {
             Time = _time,
-            Resolve = static _ => [IPAddress.IPv6Loopback, IPAddress.Loopback],
-        });
-        var (silent, serving) = (frozen is null ? null : AcceptChosenAsync(frozen), AcceptChosenAsync(_listener));
-        // On a slow machine the second address may win the race of the first attempt.
-        using var stuck = await Task.WhenAny(silent ?? serving, serving) == silent ? await silent : null;
-        if (stuck is not null) _time.Advance(TimeSpan.FromSeconds(2));
+            Shuffle = false,
+            AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromHours(1),
+            Resolve = _ => [near, distant],
+            Dial = (socket, target) =>
+            {
+                // The delay stands for a round trip between continents.
+                if (target.Address.Equals(distant)) Task.Delay(300).Wait();
+                socket.Connect((target.Address.Equals(distant) ? _listener : frozen).LocalEndpoint);
+            },
+        };
+        var connecting = ZabClient.ConnectAsync("ensemble.test", options);
+        var serving = AcceptChosenAsync(_listener);
+
+        // The load of the machine decides which attempt reaches the distant address, so any of them may.
+        for (var attempt = 1; ; attempt++)
+        {
+            var accepted = await Task.WhenAny(serving, AcceptChosenAsync(frozen));
+            if (accepted == serving) break;
+            using var silent = await accepted;
+            Assert.True(attempt < 20, "The silent address has won every race.");
+            _time.Advance(options.AttemptTimeout);
+        }
 
         using var connection = await serving;
         await HandshakeAsync(connection);
-
         Assert.Equal(77, (await connecting.WaitAsync(Patience)).SessionId);
     }
 
@@ -143,11 +158,11 @@ public sealed class WireReattachTests : ActorTest
         base.AfterAll();
     }
 
-    private static TcpListener? TryListen(IPAddress address, int port)
+    private static TcpListener? TryListen(IPAddress address)
     {
         try
         {
-            var listener = new TcpListener(address, port);
+            var listener = new TcpListener(address, 0);
             listener.Start();
             return listener;
         }
@@ -163,8 +178,15 @@ public sealed class WireReattachTests : ActorTest
         while (true)
         {
             var connection = await listener.AcceptTcpClientAsync().WaitAsync(Patience);
-            if (await connection.Client.ReceiveAsync(new byte[1], SocketFlags.Peek).WaitAsync(Patience) > 0)
-                return connection;
+            try
+            {
+                if (await connection.Client.ReceiveAsync(new byte[1], SocketFlags.Peek).WaitAsync(Patience) > 0)
+                    return connection;
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
+            {
+                // The loser of a race is reset if it is closed during its connect.
+            }
             connection.Dispose();
         }
     }

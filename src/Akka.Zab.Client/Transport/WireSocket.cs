@@ -9,15 +9,18 @@ namespace Akka.Zab.Client.Transport;
 /// <summary>A blocking TCP or TLS connection. Disposal from another thread ends whatever waits on it.</summary>
 internal sealed class WireSocket : IDisposable
 {
-    // An address that drops packets delays the next one by this much, as in Happy Eyeballs (RFC 8305).
-    private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(100);
-
     private readonly object _sync = new();
     private readonly List<Socket> _sockets = [];
     private (Socket Socket, IPAddress Address)? _connected;
     private Exception? _failure;
     private int _connecting;
     private bool _isDisposed;
+
+    /// <summary>Paces the connects if the server's name has several addresses.</summary>
+    public AddressRace Race { get; init; }
+
+    /// <inheritdoc cref="ZabClientOptions.Dial"/>
+    public Action<Socket, IPEndPoint>? Dial { get; init; }
 
     /// <summary>Why the handshake did not use a TLS file, or a part of it; null if it did.</summary>
     public string? TlsFileProblem { get; private set; }
@@ -52,7 +55,7 @@ internal sealed class WireSocket : IDisposable
                 new Thread(() => TryConnect(address, port)) { IsBackground = true, Name = "zab-client-connect" }
                     .UnsafeStart();
                 _connecting++;
-                Monitor.Wait(_sync, Stagger);
+                Monitor.Wait(_sync, Race.Stagger(candidates.Length));
             }
             while (_connected is null && _connecting > 0 && !_isDisposed) Monitor.Wait(_sync);
             ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -70,7 +73,8 @@ internal sealed class WireSocket : IDisposable
         {
             if (Open(address.AddressFamily) is not { } socket) return;
             RefusedConnections.ReportAtOnceIfLocal(socket, address);
-            socket.Connect(address, port);
+            if (Dial is null) socket.Connect(address, port);
+            else Dial(socket, new IPEndPoint(address, port));
             lock (_sync) _connected ??= (socket, address);
         }
         catch (Exception e)
