@@ -222,6 +222,19 @@ public class RecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
     }
 
     [Theory, MemberData(nameof(All))]
+    public async Task Overlapping_updates_of_a_member_take_effect_in_the_order_of_their_calls(Via via)
+    {
+        var group = new ZabGroup(await Client(via), "/g");
+        await using var membership = await group.JoinAsync("ben", [], Patient);
+        var (buffer, updates) = (new byte[1], new List<Task>());
+
+        for (; buffer[0] < 50; buffer[0]++) updates.Add(group.UpdateAsync(membership, buffer, Patient));
+        await Task.WhenAll(updates);
+
+        Assert.Equal([49], Assert.Single(await group.GetMembersAsync(Patient)).Data);
+    }
+
+    [Theory, MemberData(nameof(All))]
     public async Task A_barrier_holds_everybody_until_it_is_opened(Via via)
     {
         var (a, b) = (await Client(via), await Client(via));

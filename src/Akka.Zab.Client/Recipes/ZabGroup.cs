@@ -65,7 +65,7 @@ public sealed class ZabGroup
     public Task<Hold> JoinAsync(string name, byte[]? data = null, CancellationToken cancellation = default) =>
         JoinAtAsync(Paths.Child(_path, Paths.CheckName(name)), data ?? [], cancellation);
 
-    /// <summary>Updates a member's data.</summary>
+    /// <summary>Updates a member's data. Calls that overlap take effect in their order.</summary>
     /// <param name="membership">The hold returned by <see cref="JoinAsync"/>.</param>
     /// <param name="data">The new data.</param>
     /// <param name="cancellation">Cancels the wait; the update may still be applied.</param>
@@ -77,8 +77,7 @@ public sealed class ZabGroup
     public Task UpdateAsync(Hold membership, byte[] data, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(membership);
-        return new OwnedZnode(_source.Only ?? membership.Client, membership.Path, membership.FencingToken)
-            .SetDataAsync(data, cancellation);
+        return UpdateInTurnAsync(_source.Only ?? membership.Client, membership, MessageCopy.Of(data), cancellation);
     }
 
     /// <summary>The members, in ordinal order of their names.</summary>
@@ -108,6 +107,15 @@ public sealed class ZabGroup
             zab, "group", _path, this, (_, token) => NameHold.TakeAsync(zab, member, data, token), cancellation)
             .ConfigureAwait(false);
         return hold.KeepThroughOutages();
+    }
+
+    // An update can take several requests, as it does on Apache ZooKeeper, so a later one could overtake it.
+    private static async Task UpdateInTurnAsync(
+        ZabClient zab, Hold membership, byte[] data, CancellationToken cancellationToken)
+    {
+        using var turn = await PathTurn.TakeAsync(zab, membership.Path, cancellationToken).ConfigureAwait(false);
+        await new OwnedZnode(zab, membership.Path, membership.FencingToken).SetDataAsync(data, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyList<GroupMember>> ListAsync(ZabClient zab, CancellationToken cancellation)
