@@ -44,6 +44,14 @@ public class OversizeRequestTests
         await SucceedAsync(_servers.Accept(4 << 20), Large);
     }
 
+    [Fact]
+    public async Task A_server_that_announces_its_limit_gets_the_size_that_others_have_lost()
+    {
+        await LoseAsync(times: 3);
+
+        await SucceedAsync(_servers.Accept(4 << 20), Large);
+    }
+
     private async Task LoseAsync(int times, int? requestLimit = null)
     {
         for (var i = 0; i < times; i++)
