@@ -27,9 +27,14 @@ internal static partial class OutputFile
         Verify(path, kind, head => Text(head).StartsWith(header, StringComparison.Ordinal));
 
     /// <summary>Accepts any other text, because a log has no header, and a false refusal would stop a server.</summary>
-    /// <exception cref="RefusedException">Appending and rotating would destroy another kind of file.</exception>
+    /// <exception cref="RefusedException">The path is a folder, or logging would destroy another file.</exception>
     public static void VerifyLog(string path, string settingsFile)
     {
+        if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
+            throw new RefusedException($"{path} is a folder, not a log. Name a file in it.");
+        // NLog uses the name as the pattern of the rotated files that it deletes.
+        if (Path.GetFileName(path).ContainsAny('*', '?'))
+            throw new RefusedException($"The name of the log {path} has a wildcard. Choose one without * and ?.");
         if (FileIdentity.Of(path) is { } file && file == FileIdentity.Of(settingsFile))
             throw new RefusedException($"{path} is the settings file, not a log. Choose another file.");
         // A truncation or a power failure leaves zeros in a log, but no other of these control characters.

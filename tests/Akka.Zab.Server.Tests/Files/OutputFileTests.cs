@@ -48,6 +48,22 @@ public sealed class OutputFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("logs", "is a folder")]
+    [InlineData("missing/", "is a folder")]
+    [InlineData("logs/zab*.log", "wildcard")]
+    [InlineData("logs/zab?.log", "wildcard")]
+    public async Task The_check_refuses_a_log_that_cannot_be_written_or_rotated(string log, string cause)
+    {
+        _files.Write("logs/zab1.log", "");
+        var file = _files.Write("zab.conf", $"akka.zab.log.file = \"{_files.PathOf(log).Escaped()}\"");
+
+        var (exitCode, _, errors) = await InProcessCommand.RunAsync("check", file);
+
+        Assert.Contains(cause, errors);
+        Assert.Equal(1, exitCode);
+    }
+
+    [Theory]
     [InlineData("backup"), InlineData("export / -o")]
     public async Task A_command_refuses_another_kind_of_file_before_it_connects(string command)
     {
