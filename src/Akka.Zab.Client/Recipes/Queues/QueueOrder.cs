@@ -13,6 +13,10 @@ internal sealed class QueueOrder
     /// <summary>When the next delayed item is due, in Unix milliseconds; null if there is none.</summary>
     public long? NextDue => _delayed.Min is { } name ? DueOf(name) : null;
 
+    /// <summary>Returns an item's name without its sequence number.</summary>
+    public static string PrefixOf(int priority, long due, string id) =>
+        string.Create(CultureInfo.InvariantCulture, $"{priority:D3}-{due:D15}-{id}-");
+
     /// <summary>True for <c>PRIORITY-DUE-ID-SEQUENCE</c>; other children are not items.</summary>
     public static bool IsItem(string name) =>
         name.Length >= 63 && name[3] == '-' && name[19] == '-' && name[52] == '-'

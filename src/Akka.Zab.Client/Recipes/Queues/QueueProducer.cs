@@ -15,13 +15,14 @@ internal sealed class QueueProducer(string path)
 
     /// <summary>Creates an item and its receipt.</summary>
     /// <param name="zab">The client.</param>
-    /// <param name="name">The item's name, without its sequence number.</param>
-    /// <param name="id">The unique name of its receipt.</param>
+    /// <param name="priority">The item's priority, 0 to 999.</param>
+    /// <param name="due">When the item becomes visible, in Unix milliseconds; 0 for at once.</param>
     /// <param name="data">The item's data.</param>
     /// <param name="cancellationToken">Cancels the wait; the item may still be added.</param>
-    public async Task PutAsync(ZabClient zab, string name, string id, byte[] data, CancellationToken cancellationToken)
+    public async Task PutAsync(ZabClient zab, int priority, long due, byte[] data, CancellationToken cancellationToken)
     {
-        var receipt = new Receipt(zab, Paths.Child(_sent, id));
+        var id = Guid.NewGuid().ToString("N");
+        var (name, receipt) = (QueueOrder.PrefixOf(priority, due, id), new Receipt(zab, Paths.Child(_sent, id)));
         WriteRequest[] creates =
         [
             new Create(Paths.Child(_items, name), data, zab.DefaultAcl, CreateMode.PersistentSequential),
