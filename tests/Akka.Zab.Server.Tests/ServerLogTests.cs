@@ -70,10 +70,12 @@ public sealed class ServerLogTests : IDisposable
         var settings = new LogSettings(default, default, false, false, Log, 1 << 20, 9);
         using var target = LogTargets.ForFile(Log, settings, _files.PathOf(dataFolder), _files.PathOf("zab.conf"));
         Directory.Delete(Path.GetDirectoryName(Log)!, recursive: true);
+        using var output = new NLog.Targets.MemoryTarget { Layout = "${message}" };
 
-        new ServerLog(target).Info("one");
+        Array.ForEach(["one", "two"], new ServerLog(target, output).Info);
 
         Assert.Equal(isCreated, File.Exists(Log));
+        Assert.Equal(isCreated ? [] : ["one", "two"], output.Logs);
     }
 
     [Theory]
