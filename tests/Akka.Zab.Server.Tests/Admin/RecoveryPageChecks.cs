@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Tests.ClusterMembership;
 using Akka.Zab.Sessions;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -61,7 +62,10 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         await Expect(checks.Editor).ToHaveCountAsync(0);
     }
 
-    /// <summary>The outage outlasts a session, a request, and the time for which a server keeps a lost page.</summary>
+    /// <summary>
+    /// The outage outlasts a session, a request, and the time for which a server keeps a lost page. The Akka cluster
+    /// removes the page's server meanwhile, so that server restarts its actor system once it has a quorum again.
+    /// </summary>
     public static async Task LoseQuorumAsync(IPage page)
     {
         await using var checks = new RecoveryPageChecks(page);
@@ -73,6 +77,8 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         ensemble.Start(1);
         ensemble.Settings = withoutConsole;
         await ensemble.ServeAsync(1, 2, 3);
+        await using (var application = await Application.JoinAsync(ensemble.Address(1)))
+            await application.WaitForNodesAsync([.. ensemble.Addresses]);
         await UseAsync(ensemble.Hosts, static zab => zab.CreateAsync("/value", null));
         await page.OpenLiveAsync(checks.Url);
         await checks.EditAsync("draft");
@@ -83,8 +89,12 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         await page.ButtonNamed("Save").ClickAsync();
         await Expect(page.Locator(".note[role=alert]")).ToBeVisibleAsync();
         await Poll.UntilAsync(() => outage.Elapsed > TimeSpan.FromSeconds(60), Hang.Limit, intervalMs: 500);
-        ensemble.Start(2, 3);
-        await ensemble.ServeAsync(1, 2, 3);
+        await checks.ExpectReloadAsync(async () =>
+        {
+            ensemble.Start(2, 3);
+            await ensemble[1].LineAsync("restarts with a new actor system");
+            await ensemble.ServeAsync(1, 2, 3);
+        });
 
         await Expect(page.Locator(".health").GetByText("3 of 3 servers up", new() { Exact = true })).ToBeVisibleAsync();
         await Expect(checks.Editor).ToHaveValueAsync("draft");
