@@ -17,7 +17,6 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     private readonly Dictionary<string, HostAddresses> _addresses = new(StringComparer.Ordinal);
     private WireConnection? _attempt;
     private volatile WireConnection? _attached;
-    private long? _askingSince;
     private string? _tlsFileProblem;
 
     /// <param name="servers">The servers, as <c>host:port</c>.</param>
@@ -101,8 +100,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     {
         _attempt?.Detach();
         var server = _servers.Next();
-        _askingSince ??= _options.Time.GetTimestamp();
-        var race = new AddressRace(_options.Time.GetElapsedTime(_askingSince.Value), _options.AttemptTimeout);
+        var race = new AddressRace(_machine.SearchTime, _options.AttemptTimeout);
         _attempt = new WireConnection(
             this, ConnectString.ParseServer(server), _addresses[server], race, connect, _options);
         _attempt.Start();
@@ -111,7 +109,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     void ISessionEnvironment.StopAsking()
     {
         _attempt?.Detach();
-        (_attempt, _askingSince) = (null, null);
+        _attempt = null;
     }
 
     void ISessionEnvironment.WakeAfter(TimeSpan delay) => _timer.Change(delay, Timeout.InfiniteTimeSpan);
