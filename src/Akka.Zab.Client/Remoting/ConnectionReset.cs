@@ -28,7 +28,7 @@ internal sealed class ConnectionReset
     /// <summary>The name of Akka.Remote's actor for each connection, by which an outbound one is found.</summary>
     public static AkkaInternal Requirement { get; } = new(
         "the actor names of AkkaProtocolManager",
-        "A member that stops hearing another one cannot reset their connection; SocketTransport does not need these names.",
+        "A node that stops hearing another one cannot reset their connection; SocketTransport does not need these names.",
         MatchesActorNames);
 
     /// <summary>Closes the connections with these actor systems. On DotNetty, these are the outbound ones.</summary>
@@ -41,10 +41,17 @@ internal sealed class ConnectionReset
     public bool Reset(IEnumerable<Address> peers, bool isOneWay = false)
     {
         if (_transport is not null) return _transport.Reset(peers);
-        var open = peers.SelectMany(peer => OutboundConnections(peer).Concat(isOneWay ? Readers(peer) : [])).ToList();
+        var open = peers.SelectMany(peer => OutboundConnections(peer).Concat(isOneWay ? ReadersOf(peer) : [])).ToList();
         foreach (var actor in open) actor.Tell(new Disassociated(DisassociateInfo.Unknown));
         return open.Count > 0;
     }
+
+    /// <summary>Lists the reader of each established connection that an actor system writes to.</summary>
+    public static IEnumerable<(Address Peer, IActorRef Reader)> Readers(ActorSystem system) =>
+        from each in IdleEndpoints.Endpoints(system)
+        from writer in each.Endpoint.Children
+        from reader in ChildrenOf(writer)
+        select (each.Peer, reader);
 
     private IEnumerable<IActorRef> OutboundConnections(Address peer) =>
         from manager in ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(["transports"]))
@@ -53,12 +60,8 @@ internal sealed class ConnectionReset
         select connection;
 
     // The actor of an inbound connection is not named after the peer, but its reader can close it.
-    private IEnumerable<IActorRef> Readers(Address peer) =>
-        from each in IdleEndpoints.Endpoints(_system)
-        where each.Peer == peer
-        from writer in each.Endpoint.Children
-        from reader in ChildrenOf(writer)
-        select reader;
+    private IEnumerable<IActorRef> ReadersOf(Address peer) =>
+        from each in Readers(_system) where each.Peer == peer select each.Reader;
 
     private static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
 

@@ -35,7 +35,7 @@ internal static class AllowList
         new(SerializerId.SystemMessage, [typeof(Watch).TypeQualifiedName(), typeof(Unwatch).TypeQualifiedName()],
             ["/user/zab", "/user/zab/clients", "/system/zab/clients", "/system/zab/sessions/*"]),
         new(SerializerId.Misc, ["ID"], ["/", "/user", "/user/zab", "/user/zab/clients", "/user/zab/peer", "/system/zab/clients"]),
-        new(SerializerId.Misc, ["AID"], [$"/system/{IdleEndpoints.Name}"]),
+        new(SerializerId.Misc, ["AID"], [$"/system/{IdleEndpoints.Name}", $"/system/{CrossedConnections.Name}"]),
 
         // The Akka cluster.
         new(SerializerId.Cluster, ClusterMessages.ToDaemon, [Daemon]),

@@ -4,6 +4,7 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -98,7 +99,9 @@ internal sealed class AdoptingApplication : IAsyncDisposable
             akka.AddHocon(StoreSettings(), HoconAddMode.Prepend)
                 .AddHocon(version.Hocon, HoconAddMode.Prepend)
                 .WithClustering(new ClusterOptions { SeedNodes = version.Servers is null ? Seeds : null });
+            // Akka.NET alone can leave a restarted node deaf, so the versions without the call need its remedy too.
             if (version.Servers is { } servers) akka.WithZabSeedNodes(servers);
+            else akka.WithActors(static (system, _) => CrossedConnections.Start(system));
             akka.WithSingleton<Worker>(Singleton, Props.Create(() => new Worker(this, Singleton)))
                 .WithShardRegion<AdoptingApplication>(
                     "entities", id => Props.Create(() => new Worker(this, id)),

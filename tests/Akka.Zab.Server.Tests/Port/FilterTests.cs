@@ -25,6 +25,7 @@ public sealed class FilterTests
             To("/user/zab/clients", _connect), To("/", Select("/user/zab/clients", _connect)), To("/user/zab/clients#-12", _identify),
             To("/user/zab/clients", _connect, "akka.tcp://zab@other-app:2552/user/a"), To("/system/zab/sessions/0a#1", Of(new Detach())),
             To("/", Select(Daemon, Join(_ends.Peer))), To("/user/zab", Watch($"{Self}/user/zab", $"{Peer}/user/a")),
+            To("/", _identify), To("/system/zab-crossed-connections#1", Wrap("AID", Text("id"))),
         ],
         envelope => Assert.Equal(new Verdict(Trust.None), AllowList.Check(envelope, _ends)));
 

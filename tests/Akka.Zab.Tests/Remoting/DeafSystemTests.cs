@@ -13,6 +13,8 @@ public sealed class DeafSystemTests : IAsyncLifetime
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly List<ActorSystem> _systems = [];
+    private string _settings = "";
+    private bool _isChecked;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -70,11 +72,47 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await UntilHeardAsync(stays, AddressOf(restarted));
     }
 
-    /// <summary>Akka.Remote then closes its outbound connection, from which the peer has begun to read.</summary>
     [Fact]
     public async Task SocketTransport_recovers_if_both_connections_are_open_before_the_restart_is_noticed()
     {
-        var (stays, restarted, held) = await BeginToConnectAsync(typeof(SocketTransport).AssemblyQualifiedName!);
+        var (stays, restarted) = await OpenBothFirstAsync(typeof(SocketTransport).AssemblyQualifiedName!);
+        await UntilHeardAsync(restarted, AddressOf(stays));
+        await UntilHeardAsync(stays, AddressOf(restarted));
+    }
+
+    [Theory]
+    [CombinatorialData(2)]
+    public async Task On_DotNetty_a_restarted_cluster_node_recovers(bool opensBothFirst, bool checksFromTheStart)
+    {
+        _isChecked = checksFromTheStart;
+        var (stays, restarted) = opensBothFirst
+            ? await OpenBothFirstAsync(HeldTransport.DotNetty)
+            : await ConnectToEachOtherAsync(HeldTransport.DotNetty);
+        if (!checksFromTheStart)
+        {
+            Assert.False(await IsHeardAsync(restarted, AddressOf(stays)));
+            CrossedConnections.Start(restarted);
+        }
+
+        await UntilHeardAsync(restarted, AddressOf(stays));
+        await UntilHeardAsync(stays, AddressOf(restarted));
+    }
+
+    /// <summary>The manual advises this setting for nodes without an Akka.Zab package.</summary>
+    [Fact]
+    public async Task On_DotNetty_a_system_without_passive_connections_is_heard()
+    {
+        _settings = "akka.remote.use-passive-connections = off";
+        var (stays, restarted) = await OpenBothFirstAsync(HeldTransport.DotNetty);
+
+        await UntilHeardAsync(restarted, AddressOf(stays));
+        await UntilHeardAsync(stays, AddressOf(restarted));
+    }
+
+    /// <summary>Akka.Remote then closes its outbound connection, from which the peer has begun to read.</summary>
+    private async Task<(ActorSystem Stays, ActorSystem Restarted)> OpenBothFirstAsync(string transport)
+    {
+        var (stays, restarted, held) = await BeginToConnectAsync(transport);
         var manager = HeldTransport.HoldManager(stays);
         await manager.Begun.WaitAsync(Timeout);
         using var here = Events<AssociatedEvent>(stays);
@@ -84,11 +122,8 @@ public sealed class DeafSystemTests : IAsyncLifetime
         held.Release();
         Assert.True(await IsInboundAsync(there));
         Assert.False(await IsInboundAsync(here));
-
         manager.Release();
-
-        await UntilHeardAsync(restarted, AddressOf(stays));
-        await UntilHeardAsync(stays, AddressOf(restarted));
+        return (stays, restarted);
     }
 
     /// <summary>The inbound connection arrives first. It cancels the outbound attempt, but leaves its socket open.</summary>
@@ -119,6 +154,7 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await broken.ReceiveAsync(Timeout);
         await restarts.Terminate().WaitAsync(Timeout);
         restarts = Start(there.Port!.Value, transport);
+        if (_isChecked) CrossedConnections.Start(restarts);
 
         var held = HeldTransport.HoldNext(stays);
         using var timeout = new CancellationTokenSource(Timeout);
@@ -173,7 +209,9 @@ public sealed class DeafSystemTests : IAsyncLifetime
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
             akka.remote.retry-gate-closed-for = 100ms
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
+            akka.cluster.failure-detector { heartbeat-interval = 1s, acceptable-heartbeat-pause = 1s }
             {{HeldTransport.Settings(transport)}}
+            {{_settings}}
             """));
         _systems.Add(system);
         return system;
