@@ -48,8 +48,10 @@ public sealed class AdoptionTests : IAsyncLifetime
         await _application.DeployAsync(new(""));
     }
 
+    // The manual requires the nodes' stable-after on the servers too, and the fixture would shorten it.
     private static string SettingsWith(string[]? seeds) =>
         "akka.zab.system-name = orders\nakka.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms }\n"
+        + "akka.cluster.split-brain-resolver.stable-after = 20s\n"
         + (seeds is null
             ? ""
             : $"akka.cluster.seed-nodes = [{string.Join(", ", seeds.Select(seed => $"\"{seed}\""))}]");
