@@ -30,7 +30,6 @@ public sealed class RetainedMemoryTests
     [Fact]
     public async Task Stalled_lists_do_not_keep_many_versions_of_the_tree()
     {
-        const int Lists = 200;
         await using var server = await OneServer.StartAsync(Memory);
         var budget = Zab.Get(server.System).Outputs;
         using var writer = await server.ConnectAsync(LongTimeoutMs);
@@ -41,19 +40,23 @@ public sealed class RetainedMemoryTests
         foreach (var reader in (RawSession[])[oldest, second])
         {
             var before = budget.Used;
-            for (var i = 0; i < Lists; i++)
-                await reader.SendAsync(RequestType.GetChildren, static frame => frame.String("/a").Bool(false));
+            await reader.SendAsync(RequestType.MultiRead, ManyLists);
             await OneServer.UntilAsync(() => budget.Used > before);
         }
 
         var value = new byte[500_000];
         for (var i = 0; i < 20; i++) Assert.Equal(0, await writer.SetAsync("/a/" + new string('0', 2000), value));
 
-        await Assert.ThrowsAnyAsync<IOException>(async () =>
-        {
-            for (var i = 0; i < Lists; i++) await second.ReplyAsync();
-        });
+        await Assert.ThrowsAnyAsync<IOException>(second.ReplyAsync);
+        Assert.Equal(0, (await oldest.ReplyAsync()).Error);
         Assert.Equal(0, await writer.SetAsync("/a", []));
+    }
+
+    // One reply of 40 MB fits no socket buffer. With several replies, their batching would decide who is dropped.
+    private static Frame ManyLists(Frame request)
+    {
+        for (var i = 0; i < 200; i++) request.Op(RequestType.GetChildren).String("/a").Bool(false);
+        return request.Done();
     }
 
     private static async Task<bool> TryAbandonSessionAsync(OneServer server)
