@@ -1,4 +1,3 @@
-using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Tests;
@@ -51,10 +50,10 @@ public sealed class CounterTests : ClientTestKit
         await Assert.ThrowsAsync<OverflowException>(() => add.WaitAsync(Hang.Limit));
     }
 
-    [Theory, InlineData(ClientVersion.WithAdds - 1, true), InlineData(ClientVersion.WithAdds, false)]
-    public async Task A_server_that_lacks_adds_or_keeps_no_results_gets_a_compare_and_set(int version, bool tracks)
+    [Fact]
+    public async Task A_server_that_keeps_no_results_gets_a_compare_and_set()
     {
-        await ConnectAsync(version, tracks);
+        await ConnectAsync(tracks: false);
 
         var add = _counter.AddAsync();
         Expect<GetData>(Number(7));
@@ -116,35 +115,16 @@ public sealed class CounterTests : ClientTestKit
         Assert.Equal(9, await add);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task An_add_whose_result_lacks_the_sum_reads_it_and_is_never_repeated(bool isLatest)
-    {
-        await ConnectAndAddAsync();
-        var add = _counter.AddAsync();
-        Expect(Add, new MultiReply([new StatReply(new Stat { ModifiedZxid = 9 }), DoneReply.Instance]));
-        Expect<GetData>(Number(42, isLatest ? 9 : 10));
-
-        if (isLatest)
-        {
-            Assert.Equal(42, await add);
-            return;
-        }
-        Expect<ReadHistory>(new ErrorReply(ZabError.Unimplemented));
-        var error = await Assert.ThrowsAsync<ConnectionLossException>(() => add.WaitAsync(Hang.Limit));
-        Assert.Contains("The amount was added", error.Message, StringComparison.Ordinal);
-    }
-
     private static DataReply Number(long value, long modified = Seen, int version = 3) =>
         new(AddToNumber.Format(value), new Stat { Version = version, ModifiedZxid = modified });
 
-    private async Task ConnectAsync(int version, bool tracks)
+    private async Task ConnectAsync(bool tracks)
     {
         var connecting = BeginConnect();
         Gateway.ExpectMsg<Connect>();
         ToClient(new Connected(99, Secret, 60_000, Session)
         {
             LastZxidSeen = long.MaxValue,
-            Version = version,
             Tracking = tracks ? new Tracking(1, 1) : default,
         });
         _counter = new ZabCounter(await connecting, "/n");
@@ -153,7 +133,7 @@ public sealed class CounterTests : ClientTestKit
     /// <summary>Ends with a reply that shows rivals, so that the next add begins without a read.</summary>
     private async Task ConnectAndAddAsync()
     {
-        await ConnectAsync(ClientVersion.Newest, tracks: true);
+        await ConnectAsync(tracks: true);
         await AddAfterReadAsync(Add);
     }
 

@@ -22,7 +22,6 @@ internal static class ZabCommand
         var root = new RootCommand("Akka.Zab: a ZooKeeper-compatible coordination service.");
         var groups = Groups();
         foreach (var (command, _) in groups.SelectMany(static group => group.Entries)) root.Subcommands.Add(command);
-        OptionSpellings.AddTo(root);
         root.Options.OfType<HelpOption>().Single().Action = new GroupedHelpAction(groups);
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         return root;

@@ -39,9 +39,6 @@ internal sealed class Ensemble
     /// <summary>The number of results that servers have returned after a reconnect.</summary>
     public int Recovered { get; set; }
 
-    /// <summary>Makes the leader refuse adds, as in the middle of an upgrade, or accept them again.</summary>
-    public void RefuseAdds(bool refuses) => _proposer.RefusesAdds = refuses;
-
     public IReadOnlyList<Server> Servers => _servers;
 
     public List<Process> Processes { get; } = [];

@@ -38,9 +38,6 @@ public sealed class ContendedNumbersTests
     {
         Assert.Equal(ZabError.BadVersion, Send(new AddToNumber("/n", 1, Version: 99)));
         Assert.Equal(ZabError.BadVersion, Send(Stale with { Version = 0 }));
-        _proposer.RefusesAdds = true;
-        Assert.Equal(ZabError.BadVersion, Send(Stale));
-        _proposer.RefusesAdds = false;
 
         Assert.Equal(ZabError.Ok, Send(new AddToNumber("/n", 1)));
     }

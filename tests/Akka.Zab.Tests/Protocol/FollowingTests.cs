@@ -281,18 +281,15 @@ public class FollowingTests : FollowerTest
                 7, 1, Zxid.Of(5, 9), new ErrorReply(ZabError.NoNode))], Replica.ExpectMsg<DeliverAnswers>().Answers);
     }
 
-    [Theory, InlineData(ProtocolVersion.WithAdds - 1), InlineData(ProtocolVersion.WithAdds)]
-    public void An_add_is_forwarded_only_to_a_leader_that_understands_it(int version)
+    [Fact]
+    public void An_add_is_forwarded_with_its_amount_and_version()
     {
-        LeaderVersion = version;
         Serve();
         WriteRequest add = new AddToNumber("/n", -5_000_000_000, 3);
 
         Tell(new SubmitWrites(7, [new NumberedWrite(1, add)]));
 
-        Assert.Equal(
-            [version < ProtocolVersion.WithAdds ? new RefusedWrite(ZabError.Unimplemented) : add],
-            RequestCodec.Decode(Next<ForwardWrites>(Leader).Bytes, (_, _, write, _, _) => write));
+        Assert.Equal([add], RequestCodec.Decode(Next<ForwardWrites>(Leader).Bytes, (_, _, write, _, _) => write));
     }
 
     [Fact]

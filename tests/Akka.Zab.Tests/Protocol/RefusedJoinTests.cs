@@ -6,10 +6,8 @@ namespace Akka.Zab.Tests.Protocol;
 
 public class RefusedJoinTests : FollowerTest
 {
-    [Theory]
-    [InlineData("any text", (int)LinkEnd.JoinRefused)]
-    [InlineData("server 1 is not a member of the ensemble", (int)LinkEnd.Unstated)]
-    public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first(string reason, int code)
+    [Fact]
+    public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first()
     {
         var log = CreateTestProbe();
         Sys.EventStream.SetLogLevel(LogLevel.InfoLevel);
@@ -18,7 +16,7 @@ public class RefusedJoinTests : FollowerTest
 
         for (var i = 0; i < 10; i++)
         {
-            Send(new LinkBroken(link, reason, Code: (LinkEnd)code));
+            Send(new LinkBroken(link, "any text", Code: LinkEnd.JoinRefused));
             Announce(Leader, follower: 2);
             Assert.Empty(Told(Leader).OfType<FollowerInfo>());
 

@@ -79,21 +79,12 @@ public sealed class WireTests : ActorTest
     }
 
     [Theory]
-    [InlineData("this server stops", (int)LinkEnd.LeaderStopping)]
-    [InlineData("this server hands over", (int)LinkEnd.TransferRequested)]
-    [InlineData("the data of server 2 belongs to another ensemble", (int)LinkEnd.JoinRefused)]
-    [InlineData("this server steps down", (int)LinkEnd.Other)]
-    public void The_end_of_a_link_keeps_its_meaning_to_and_from_0_13(string reason, int code)
-    {
-        var sent = new LinkBroken(Link, reason, 3, (LinkEnd)code);
-        var released = new MessageRegistry(null, [MessageFormat.Of<LinkBroken>(
-            "link-broken/1", (f, m) => new(f.Int64(m.Link), f.Text(m.Reason), f.Int32(m.Successor)))]);
-
-        var there = released.Read(ServerMessageRegistry.Messages.Write(sent));
-        var back = (LinkBroken)ServerMessageRegistry.Messages.Read(released.Write(there));
-
-        Assert.Equal((sent with { Code = LinkEnd.Unstated }, sent.Code), (back, back.CodeFor(2)));
-    }
+    [InlineData(1, nameof(LinkEnd.Other))]
+    [InlineData(2, nameof(LinkEnd.JoinRefused))]
+    [InlineData(3, nameof(LinkEnd.LeaderStopping))]
+    [InlineData(4, nameof(LinkEnd.TransferRequested))]
+    public void The_end_of_a_link_keeps_its_released_number(int number, string name) =>
+        Assert.Equal(name, $"{(LinkEnd)number}");
 
     [Fact]
     public void No_client_has_a_message_of_servers_and_no_server_one_of_clients()

@@ -73,7 +73,7 @@ public class HandshakeTests
         ConnectResponse.Accept(output, connected, knowsReadOnly: true, knowsExtensions: true, maxRequest: 1000);
 
         Assert.Null(Refusal(output.WrittenSpan[4..]));
-        // The response of 0.13 lacks the last byte.
+        // A server without adds omits the last byte.
         Assert.Equal(ZabError.Unimplemented, Refusal(output.WrittenSpan[4..^1]));
 
         static ZabError? Refusal(ReadOnlySpan<byte> response)

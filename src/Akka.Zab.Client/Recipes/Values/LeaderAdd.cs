@@ -7,7 +7,7 @@ internal sealed class LeaderAdd(ZabClient zab, string path, AddRouting routing, 
     /// <param name="amount">What to add.</param>
     /// <param name="version">The znode's last known version.</param>
     /// <param name="isConditional">True if the znode must still have that version.</param>
-    /// <exception cref="ConnectionLossException">The outcome, or the sum, is unknown.</exception>
+    /// <exception cref="ConnectionLossException">The outcome is unknown.</exception>
     public async Task<long?> TryAsync(long amount, int version, bool isConditional)
     {
         var (add, zxidSeen) = (new AddToNumber(path, amount, isConditional ? version : -1), zab.Session.LastZxid);
@@ -27,31 +27,10 @@ internal sealed class LeaderAdd(ZabClient zab, string path, AddRouting routing, 
                 return now?.Stat.ModifiedZxid <= zxidSeen ? null : throw loss.ToException(path);
             case ErrorReply error:
                 throw await zab.ExplainAsync(add, error, path, CancellationToken.None).ConfigureAwait(false);
-            case MultiReply { Results: [StatReply set, ..] }:
-                return AddBatch.Parse(path, await ReadSumAsync(set.Stat.ModifiedZxid).ConfigureAwait(false));
             default:
                 var sum = ZabClient.Expect<DataReply>(reply, path);
                 if (!isConditional) routing.NoteSum(path, version, sum.Stat.Version);
                 return AddBatch.Parse(path, sum.Data);
-        }
-    }
-
-    /// <summary>
-    /// Finds the sum of an add whose result came from a server of 0.13, which knows it only as a set. That server was
-    /// down at the time, or the leader would have refused the add.
-    /// </summary>
-    private async Task<byte[]?> ReadSumAsync(long zxid)
-    {
-        try
-        {
-            return await attempts.ReadAsync().ConfigureAwait(false) is { } now && now.Stat.ModifiedZxid == zxid
-                ? now.Data
-                : (await zab.GetDataAtAsync(path, HistoryPoint.FromZxid(zxid)).ConfigureAwait(false)).Data;
-        }
-        catch (ZabException e) when (e.Error != ZabError.SessionExpired)
-        {
-            throw new ConnectionLossException(path)
-                .Because($"The amount was added, so do not repeat the add. Its sum cannot be read: {e.Message}");
         }
     }
 }

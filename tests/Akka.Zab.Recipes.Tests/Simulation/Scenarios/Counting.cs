@@ -11,7 +11,7 @@ internal sealed class Counting(Stage stage)
     private readonly HashSet<long> _sums = [];
     private int _unknown;
 
-    /// <summary>Adds in bursts, while the leader sometimes refuses adds and another client sometimes updates.</summary>
+    /// <summary>Adds in bursts, while another client sometimes updates.</summary>
     public static async Task CounterAsync(Stage stage)
     {
         var counting = new Counting(stage);
@@ -35,7 +35,6 @@ internal sealed class Counting(Stage stage)
             while (!stage.IsOver)
             {
                 var process = await place.ProcessAsync();
-                stage.Ensemble.RefuseAdds(stage.Chance.Next(5) == 0);
                 await counting.UpdateAsync(process, static () => { });
                 await stage.Pass(process, 1_000_000, 6_000_000);
             }
