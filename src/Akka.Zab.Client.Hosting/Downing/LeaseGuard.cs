@@ -1,6 +1,6 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Hosting;
 
@@ -27,26 +27,13 @@ internal sealed class LeaseGuard : ActorProducerPluginBase, IExtension
             + "ClusterShardingSettings.Create(system), or call WithLeaseSettings.", context.Self.Path);
     }
 
-    /// <summary>
-    /// Replaces the resolver's list of plug-ins. <c>Register</c> changes that list without a lock, which fails any
-    /// actor that is starting meanwhile, such as the cluster's daemon.
-    /// </summary>
-    public void AddTo(ActorProducerPipelineResolver resolver)
-    {
-        var field = typeof(ActorProducerPipelineResolver)
-            .GetField("_plugins", BindingFlags.Instance | BindingFlags.NonPublic);
-        if (field?.GetValue(resolver) is List<IActorProducerPlugin> plugins)
-            field.SetValue(resolver, new List<IActorProducerPlugin>(plugins) { this });
-        else resolver.Register(this); // A later version of Akka.NET may store them differently.
-    }
-
     /// <summary>Registers the guard when the actor system starts, and so before the application's actors.</summary>
     internal sealed class Provider : ExtensionIdProvider<LeaseGuard>
     {
         public override LeaseGuard CreateExtension(ExtendedActorSystem system)
         {
             var guard = new LeaseGuard();
-            guard.AddTo(system.ActorPipelineResolver);
+            ActorPlugins.Add(system.ActorPipelineResolver, guard);
             return guard;
         }
     }

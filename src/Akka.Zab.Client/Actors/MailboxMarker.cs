@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Dispatch.MessageQueues;
 using Akka.Routing;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -21,10 +22,9 @@ internal sealed class MailboxMarker(IActorRef actor, Action reached) : MinimalAc
     /// <summary>Reports when the actor has handled its queued messages; at once if their order is unknown.</summary>
     public void Send()
     {
-        var isOrdered = actor is ActorRefWithCell local && Outbox.CellOf(local) is ActorCell
-        {
-            Mailbox.MessageQueue: UnboundedMessageQueue or UnboundedDequeMessageQueue, Props.RouterConfig: NoRouter,
-        };
+        var isOrdered = actor is ActorRefWithCell local
+            && Outbox.CellOf(local) is ActorCell { Props.RouterConfig: NoRouter } cell
+            && GatedQueue.OwnQueueOf(cell) is UnboundedMessageQueue or UnboundedDequeMessageQueue;
         if (isOrdered) actor.Tell(Marker, this);
         else reached();
     }

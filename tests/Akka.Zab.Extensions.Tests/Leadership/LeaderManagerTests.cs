@@ -86,6 +86,26 @@ public sealed class LeaderManagerTests(OneServer server) : MessageTest(server), 
     }
 
     [Fact]
+    public async Task A_grandchild_takes_no_message_while_a_busy_child_delays_its_stop()
+    {
+        var (manager, letters) = (Sys.ActorOf(Manager(Announcing)), new Probe(Sys));
+        var (term, child) = await NextTermAsync();
+        var grandchild = await child.Ask<IActorRef>(new Action<IActorContext>(
+            context => context.Sender.Tell(context.ActorOf(Worker.Of(told: letters.Ref)))));
+        Worker.Run(manager, Block);
+        await _busy.Task.WaitAsync(Timeout);
+        Sys.EventStream.Subscribe<DeadLetter>(letters.Ref);
+        await Other.DeleteAsync(term.LockNode);
+        await OneServer.UntilAsync(() => HasPendingStop(child));
+
+        grandchild.Tell("order");
+
+        var next = await letters.NextAsync();
+        _workDone.SetResult();
+        Assert.Equal(grandchild, Assert.IsType<DeadLetter>(next).Recipient);
+    }
+
+    [Fact]
     public async Task Pauses_double_without_the_lock_node_until_a_term_is_long()
     {
         var terms = 0;
