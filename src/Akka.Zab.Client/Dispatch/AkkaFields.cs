@@ -6,7 +6,7 @@ using Akka.Dispatch.MessageQueues;
 
 namespace Akka.Zab.Client.Dispatch;
 
-/// <summary>The private fields of Akka.NET that the fence writes.</summary>
+/// <summary>The private fields of Akka.NET that the fence writes, and that the singleton reads.</summary>
 /// <remarks>
 /// The public ways leave silent gaps. A default mailbox reaches neither a running system nor an actor that names its
 /// own, and wrapped props reach neither entities nor a supervisor's child.
@@ -28,9 +28,13 @@ internal static class AkkaFields
         typeof(ActorProducerPipelineResolver).GetField("_pipelines", Private),
         "ActorProducerPipelineResolver._pipelines");
 
+    /// <summary>The current instance of a cell's actor.</summary>
+    public static FieldInfo Instance => field ??= Require<ActorBase>(
+        typeof(ActorCell).GetField("<Actor>k__BackingField", Private), "ActorCell.Actor");
+
     /// <summary>Fails the start of whatever needs the fence, which must not run without it.</summary>
     /// <exception cref="NotSupportedException">This version of Akka.NET lacks a field.</exception>
-    public static void Check() => _ = (Queue, Plugins, Pipelines);
+    public static void Check() => _ = (Queue, Plugins, Pipelines, Instance);
 
     /// <exception cref="NotSupportedException">The field is missing, or has another type.</exception>
     internal static FieldInfo Require<T>(FieldInfo? found, string name) => found?.FieldType == typeof(T)

@@ -29,10 +29,10 @@ public sealed class ZabSingletonOptions
     public object TerminationMessage { get; init; } = PoisonPill.Instance;
 
     /// <summary>
-    /// How long the instance may take to stop itself, before it is stopped; positive, and at most a day. Default 3 s.
-    /// If you raise it, also raise the timeout of the shutdown phase <c>before-cluster-shutdown</c>.
+    /// How long the instance may take to stop itself, before it is stopped; positive, and at most a day. Default 10 s.
+    /// If you raise it, also raise the timeout of the shutdown phase <c>cluster-sharding-shutdown-region</c>.
     /// </summary>
-    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns the options, or the defaults for null.</summary>
     /// <exception cref="ArgumentException">The name or an option is invalid.</exception>

@@ -10,7 +10,7 @@ internal sealed record SingletonSignal(SingletonStep Step, long Token) : IZabMes
 /// <summary>The steps of that handshake. Their numbers are on the wire.</summary>
 internal enum SingletonStep
 {
-    /// <summary>A proxy asks whether an instance runs.</summary>
+    /// <summary>A proxy asks whether an instance runs. It repeats that, to notice a broken route.</summary>
     Hello,
 
     /// <summary>An instance runs. The sender is the manager, to which the proxy then sends.</summary>
@@ -21,4 +21,7 @@ internal enum SingletonStep
 
     /// <summary>The proxy sends nothing more to this instance.</summary>
     Closed,
+
+    /// <summary>Like <see cref="Open"/>, but the instance is persistent, and stashes until it has recovered.</summary>
+    Recovering,
 }

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Akka.Actor;
-using Akka.Dispatch;
 using Akka.Event;
 using Akka.Zab.Client.Dispatch;
 
@@ -33,9 +32,7 @@ public sealed class ActorPluginsTests
     }
 
     [Fact]
-    public void This_version_of_Akka_has_the_fields() => Assert.Equal(
-        [typeof(Mailbox), typeof(ActorProducerPipelineResolver), typeof(ActorProducerPipelineResolver)],
-        [AkkaFields.Queue.DeclaringType, AkkaFields.Plugins.DeclaringType, AkkaFields.Pipelines.DeclaringType]);
+    public void This_version_of_Akka_has_the_fields() => Assert.Null(Record.Exception(AkkaFields.Check));
 
     [Theory, InlineData(false), InlineData(true)]
     public void A_field_that_is_missing_or_has_another_type_is_named(bool exists)

@@ -146,7 +146,7 @@ public sealed class SingletonProxyTests : SingletonActorTest
 
         EventFilter.Warning(contains: "no server has answered").ExpectOne(() => Advance(SingletonProxy.SilenceLimit));
 
-        Assert.True(Health().IsLocal);
+        Assert.Equal(SingletonFault.Servers, Health().Fault);
     }
 
     [Fact]
@@ -158,9 +158,9 @@ public sealed class SingletonProxyTests : SingletonActorTest
         Assert.Null(Health().Problem);
 
         EventFilter.Warning(contains: "No node is a candidate").ExpectOne(() => Advance(SingletonProxy.SilenceLimit));
-        Assert.True(Health() is { Problem: not null, IsLocal: false });
+        Assert.True(Health() is { Problem: not null, Fault: SingletonFault.Elsewhere });
         _proxy.Tell(new SingletonProxy.ReadFailed(new IOException("no server")));
-        Assert.Equal(new("This node cannot read the election /e: no server", true), Health());
+        Assert.Equal(new("This node cannot read the election /e: no server", SingletonFault.Servers), Health());
 
         Lead(6);
         Assert.Null(Health().Problem);
@@ -173,9 +173,90 @@ public sealed class SingletonProxyTests : SingletonActorTest
         _proxy.Tell(new SingletonProxy.Refused("no permission"));
         Settle(_proxy);
 
-        Advance(TermLoop.LongestPause);
-        Assert.True(Health().IsLocal);
-        Advance(SingletonProxy.RefusalLifetime);
+        AnswerHeartbeats(5, (int)(RejoinPauses.Longest / SingletonProxy.HeartbeatInterval));
+        Assert.Equal(SingletonFault.ThisNode, Health().Fault);
+        AnswerHeartbeats(5, 2);
+        Assert.Null(Health().Problem);
+    }
+
+    [Fact]
+    public void It_buffers_and_reports_while_the_leader_answers_no_heartbeat()
+    {
+        Lead(5);
+        AnswerHeartbeats(5, 10);
+        Assert.Null(Health().Problem);
+
+        EventFilter.Warning(contains: "is unavailable").ExpectOne(() => Advance(SingletonProxy.SilenceLimit));
+        _leader.ExpectMsg(new SingletonSignal(Hello, 5));
+        _proxy.Tell("a");
+
+        ExpectNothingSent();
+        Assert.True(Health() is { Problem: not null, Fault: SingletonFault.Elsewhere });
+        Signal(Open, 5);
+        _leader.ExpectMsg("a");
+        Assert.Null(Health().Problem);
+    }
+
+    [Fact]
+    public void A_node_whose_first_instance_is_recovering_sends_to_it_but_is_not_ready()
+    {
+        Elect(5);
+        _proxy.Tell("a");
+
+        Signal(Recovering, 5);
+
+        _leader.ExpectMsg("a");
+        Assert.Equal(SingletonFault.ThisNode, Health().Fault);
+        Signal(Open, 5);
+        Assert.Null(Health().Problem);
+    }
+
+    [Fact]
+    public void Later_instances_that_never_recover_are_reported_although_they_answer()
+    {
+        Lead(5);
+        for (var token = 6; token < 10; token++)
+        {
+            Elect(token);
+            Signal(Recovering, token);
+            Assert.Null(Health().Problem);
+            Advance(SingletonProxy.SilenceLimit / 4);
+            _leader.ExpectMsg(new SingletonSignal(Hello, token));
+        }
+
+        Assert.Contains("has not recovered", Health().Problem);
+        Assert.Equal(SingletonFault.Elsewhere, Health().Fault);
+        _proxy.Tell("a");
+        _leader.ExpectMsg("a");
+    }
+
+    [Fact]
+    public void Instances_that_keep_ending_are_reported_until_one_lasts()
+    {
+        for (var token = 1; token <= SingletonStatus.MaxTrials; token++) Lead(token);
+        Assert.Null(Health().Problem);
+
+        EventFilter.Warning(contains: "zab begin").ExpectOne(() => Lead(9));
+
+        AnswerHeartbeats(9, SingletonStatus.TrialHeartbeats - 1);
+        // The answers to earlier greetings show nothing about the instance's lifetime.
+        Signal(Open, 9);
+        Assert.True(Health() is { Problem: not null, Fault: SingletonFault.Elsewhere });
+        AnswerHeartbeats(9, 1);
+        Assert.Null(Health().Problem);
+    }
+
+    [Fact]
+    public void A_failure_of_this_nodes_instance_is_its_fault_until_an_instance_has_worked()
+    {
+        Lead(5);
+        _proxy.Tell(new SingletonProxy.OwnInstanceFailed());
+        Lead(6);
+        Assert.Equal(SingletonFault.ThisNode, Health().Fault);
+
+        AnswerHeartbeats(6, SingletonStatus.TrialHeartbeats);
+        _proxy.Tell(new SingletonProxy.OwnInstanceFailed());
+
         Assert.Null(Health().Problem);
     }
 
@@ -193,10 +274,11 @@ public sealed class SingletonProxyTests : SingletonActorTest
         ExpectMsg<Done>();
     }
 
-    [Fact]
-    public void A_proxy_that_stops_tells_the_term()
+    [Theory, InlineData(true), InlineData(false)]
+    public void A_proxy_that_stops_tells_the_term(bool isOpen)
     {
-        Lead(5);
+        Elect(5);
+        if (isOpen) Signal(Open, 5);
 
         _proxy.Tell(PoisonPill.Instance);
 
@@ -215,6 +297,17 @@ public sealed class SingletonProxyTests : SingletonActorTest
     {
         Elect(token);
         Signal(Open, token);
+    }
+
+    private void AnswerHeartbeats(long token, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            Settle(_proxy);
+            Advance(SingletonProxy.HeartbeatInterval);
+            _leader.ExpectMsg(new SingletonSignal(Hello, token));
+            Signal(Open, token);
+        }
     }
 
     private SingletonHealth Health()

@@ -10,6 +10,8 @@ public sealed class SingletonTermTests : SingletonActorTest
 {
     private static readonly ZabSingletonOptions OwnMessage = new() { TerminationMessage = "finish" };
 
+    private readonly RejoinPauses _pauses = new();
+
     [Fact]
     public void A_handover_waits_for_each_proxys_last_message()
     {
@@ -42,6 +44,48 @@ public sealed class SingletonTermTests : SingletonActorTest
         Settle(term);
         EventFilter.Warning(contains: "TerminationMessage").ExpectOne(() => Advance(OwnMessage.StopTimeout));
         ExpectTerminated(term);
+    }
+
+    [Fact]
+    public void A_handover_waits_for_a_proxy_that_is_three_seconds_late()
+    {
+        var term = Start(Relay.To(TestActor), OwnMessage);
+        var proxy = Connect(term);
+        term.Tell(new LeaderManager.HandOver());
+        Settle(term);
+
+        Advance(TimeSpan.FromSeconds(3));
+        proxy.Send(term, "last");
+        proxy.Send(term, new SingletonSignal(Closed, 5));
+
+        Assert.Equal(["last", "finish"], ReceiveN(2));
+    }
+
+    [Fact]
+    public void A_handover_waits_only_briefly_for_a_proxy_that_has_stopped_greeting()
+    {
+        var term = Start(Relay.To(TestActor), OwnMessage);
+        var proxy = Connect(term);
+        Advance(SingletonProxy.SilenceLimit);
+        term.Tell(new LeaderManager.HandOver());
+        Settle(term);
+
+        Advance(SingletonTerm.SilentProxyTimeout);
+
+        proxy.ExpectMsg(new SingletonSignal(Close, 5));
+        ExpectMsg("finish");
+    }
+
+    [Fact]
+    public void The_default_handover_fits_into_its_shutdown_phases()
+    {
+        var shutdown = CoordinatedShutdown.Get(Sys);
+
+        Assert.InRange(
+            SingletonTerm.ProxyTimeout + new ZabSingletonOptions().StopTimeout + ZabSingleton.FlushTimeout,
+            TimeSpan.FromSeconds(10),
+            (shutdown.Timeout(CoordinatedShutdown.PhaseBeforeClusterShutdown) * ZabSingleton.ShareOfFirstPhase)
+            + shutdown.Timeout(CoordinatedShutdown.PhaseClusterShardingShutdownRegion));
     }
 
     [Fact]
@@ -82,6 +126,7 @@ public sealed class SingletonTermTests : SingletonActorTest
 
         proxy.ExpectMsg(new SingletonSignal(Close, 5));
         ExpectTerminated(term);
+        Assert.Equal(RejoinPauses.Short, _pauses.After(TimeSpan.Zero));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -96,10 +141,11 @@ public sealed class SingletonTermTests : SingletonActorTest
         else constructed.SetResult();
 
         ExpectMsg(new SingletonSignal(fails ? Close : Open, 5));
+        Assert.Equal(RejoinPauses.First, _pauses.After(TimeSpan.Zero));
     }
 
     private IActorRef Start(Props instance, ZabSingletonOptions? options = null) =>
-        Sys.ActorOf(SingletonTerm.Props(5, instance, options ?? new()));
+        Sys.ActorOf(SingletonTerm.Props(5, instance, options ?? new(), _pauses));
 
     private TestProbe Connect(IActorRef term)
     {

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Pattern;
+using Akka.Persistence;
 using Akka.Remote.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
@@ -174,6 +176,48 @@ public sealed class SingletonHostingTests(OneServer server) : IClassFixture<OneS
         Assert.Equal(HealthStatus.Degraded, (await HealthAsync(host)).Status);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_persistent_instance_is_unhealthy_until_it_has_recovered(bool isSupervised)
+    {
+        var (servers, replayed) = (await server.RootAsync(), new TaskCompletionSource());
+        var hasPermit = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var props = Ledger.Of(static () => { });
+        if (isSupervised) props = BackoffSupervisor.Props(props, "ledger", Hang.Limit, Hang.Limit, 0);
+
+        // Another actor keeps the only permit to recover.
+        var host = await StartAsync(akka => akka.WithZabClient(servers)
+            .AddHocon(Ledger.OneRecovery, HoconAddMode.Prepend)
+            .WithActors(async (system, _) =>
+            {
+                system.ActorOf(Ledger.Of(KeepPermit));
+                await hasPermit.Task;
+            })
+            .WithZabSingleton<Counter>("billing", _ => props));
+
+        await OneServer.UntilAsync(async () => (await HealthAsync(host)).Status == HealthStatus.Unhealthy);
+        Assert.Contains("has not recovered", (await HealthAsync(host)).Description);
+        replayed.SetResult();
+        await OneServer.UntilAsync(async () => (await HealthAsync(host)).Status == HealthStatus.Healthy);
+
+        void KeepPermit()
+        {
+            hasPermit.SetResult();
+            replayed.Task.Wait(Hang.Limit);
+        }
+    }
+
+    [Fact]
+    public async Task An_instance_that_stops_at_once_in_every_term_is_unhealthy()
+    {
+        var servers = await server.RootAsync();
+
+        var host = await StartAsync(akka => akka.WithZabClient(servers).WithZabSingleton<Counter>(
+            "billing", _ => Leadership.Worker.Of(static context => context.Stop(context.Self))));
+
+        await OneServer.UntilAsync(async () => (await HealthAsync(host)).Status == HealthStatus.Unhealthy);
+        Assert.Contains("zab begin", (await HealthAsync(host)).Description);
+    }
+
     [Theory, InlineData("billing", "already has a singleton"), InlineData("a/b", "not one component")]
     public async Task A_repeated_or_invalid_name_fails_the_start(string name, string reason)
     {
@@ -205,6 +249,23 @@ public sealed class SingletonHostingTests(OneServer server) : IClassFixture<OneS
         await host.StartAsync();
         _hosts.Add(host);
         return host;
+    }
+
+    private sealed class Ledger(Action recovered) : UntypedPersistentActor
+    {
+        public const string OneRecovery = """
+            akka.persistence.max-concurrent-recoveries = 1
+            akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+            """;
+
+        public override string PersistenceId => Self.Path.Name;
+
+        public static Props Of(Action recovered) =>
+            Props.Create(() => new Ledger(recovered)).WithDispatcher("akka.io.pinned-dispatcher");
+
+        protected override void OnCommand(object message) => Unhandled(message);
+
+        protected override void OnRecover(object message) => recovered();
     }
 
     private sealed class Billing(long fencingToken) : UntypedActor

@@ -1,0 +1,29 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Pattern;
+using Akka.Zab.Client.Dispatch;
+
+namespace Akka.Zab.Client.Leadership;
+
+/// <summary>Observes the recovery of a persistent actor, without sending it a message.</summary>
+/// <remarks>This assembly does not reference Akka.Persistence, so it calls that package's public API by name.</remarks>
+internal static class PersistentRecovery
+{
+    private static readonly PropertyInfo? IsRecovering =
+        Type.GetType("Akka.Persistence.Eventsourced, Akka.Persistence")?.GetProperty("IsRecovering");
+
+    /// <summary>True for a persistent actor that has not recovered, and for its backoff supervisor.</summary>
+    public static bool IsPending(IActorRef actor)
+    {
+        if (actor is not ActorRefWithCell { Underlying: ActorCell cell }) return false;
+        return AkkaFields.Instance.GetValue(cell) switch
+        {
+            // The supervisor has no child between two attempts.
+            BackoffSupervisorBase => ReplayFilter.IsPersistent(cell.Props) && cell.GetChildren().All(IsPending),
+            // The constructor is running, or the actor has stopped.
+            null => true,
+            var instance => IsRecovering?.DeclaringType!.IsInstanceOfType(instance) == true
+                && IsRecovering.GetValue(instance) is true,
+        };
+    }
+}
