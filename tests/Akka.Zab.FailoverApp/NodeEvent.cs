@@ -12,6 +12,15 @@ public enum EventKind
     /// <summary>The instance with that token has stopped.</summary>
     Stopped,
 
+    /// <summary>The instance with that token begins a job of its backlog.</summary>
+    Handled,
+
+    /// <summary>A persistent entity has recovered so many events.</summary>
+    Recovered,
+
+    /// <summary>A persistent entity acknowledges its event with that number.</summary>
+    Acknowledged,
+
     /// <summary>The node has sent the request with that number to the key.</summary>
     Sent,
 

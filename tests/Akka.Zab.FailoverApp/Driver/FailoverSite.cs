@@ -27,6 +27,10 @@ public sealed class FailoverSite(
 {
     private readonly List<NodeEvent> _events = [];
     private readonly Dictionary<int, int> _numbers = [];
+    private readonly string _shared = Directory.CreateDirectory($"{folder}/shared").FullName;
+
+    /// <summary>True for persistent entities, backlogs and bad requests, which need servers.</summary>
+    public bool IsLoaded { get; init; }
 
     /// <summary>The events so far. <see cref="FailAsync"/> discards the earlier requests and member counts.</summary>
     public NodeEvent[] Events
@@ -108,6 +112,34 @@ public sealed class FailoverSite(
         return events;
     }
 
+    /// <summary>Gives each singleton and entity on a host work for that long.</summary>
+    public Task FillMailboxesAsync(int host, TimeSpan work)
+    {
+        var file = Troublemaker.BacklogFile(_shared, _numbers[host]);
+        File.WriteAllText($"{file}.new", $"{(int)(work / Job.Duration)}");
+        File.Move($"{file}.new", file);
+        return UntilAsync($"host {host} has its backlog", Nodes, () => Task.FromResult(!File.Exists(file)));
+    }
+
+    /// <summary>Starts or stops a node's request at which both singletons and an entity throw.</summary>
+    public void RepeatBadRequest(int host, bool isOn)
+    {
+        var file = Troublemaker.FailingFile(_shared, _numbers[host]);
+        if (isOn) File.WriteAllText(file, "");
+        else File.Delete(file);
+    }
+
+    /// <summary>Waits until the new instances of a node's entities have deleted the events that it had.</summary>
+    public Task AwaitSnapshotsAsync(Outage outage, int[] survivors) =>
+        UntilAsync("the entities have taken snapshots", survivors, () =>
+        {
+            var stored = Events
+                .Where(one => one.Kind == EventKind.Acknowledged && one.At > outage.Began && one.Node != outage.Node)
+                .ToLookup(one => one.Key);
+            return Task.FromResult(outage.Keys.Intersect(ActorKeys.Entities)
+                .All(key => stored[key].Count() > 2 * Ledger.SnapshotInterval));
+        });
+
     public override void Pause(int host)
     {
         Record(host, EventKind.Frozen);
@@ -125,7 +157,8 @@ public sealed class FailoverSite(
         var (seeds, certificates) = Setup is null
             ? (AddressesOf(Nodes, FailoverNode.Port), "")
             : (AddressesOf(Servers, InitSetup.AkkaPort), $"{Setup.Folder}/clients");
-        string[] arguments = [$"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, Settings];
+        string[] arguments =
+            [$"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, IsLoaded ? _shared : "", Settings];
         var process = StartOn(host, Command.For(typeof(FailoverSite).Assembly, arguments));
         _numbers[host] = number;
         _ = ReadAsync(process, number);

@@ -15,11 +15,14 @@ namespace Akka.Zab.FailoverApp;
 /// <param name="host">Its address.</param>
 /// <param name="seeds">The servers as <c>HOST:PORT</c>, separated by commas; or the nodes, without servers.</param>
 /// <param name="certificates">The folder of <c>zab init</c>'s client certificates; empty for Akka.NET alone.</param>
-internal sealed class FailoverNode(int number, string host, string seeds, string certificates)
+/// <param name="shared">The folder of the journal and of the driver's orders; empty for an idle application.</param>
+internal sealed class FailoverNode(int number, string host, string seeds, string certificates, string shared)
 {
     public const int Port = 4100;
 
     private bool HasServers => certificates.Length > 0;
+
+    private bool IsLoaded => shared.Length > 0;
 
     /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
     /// <param name="settings">HOCON that overrides the defaults.</param>
@@ -31,25 +34,30 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
             akka.AddHocon($"{DemoSettings.FewerThreads}\n{settings}", HoconAddMode.Prepend).WithRemoting(host, Port);
             if (HasServers) UseServers(akka);
             else akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds.Split(',').Select(AddressOf)] });
-            AddActors(akka, number, isLeased: HasServers);
+            AddActors(akka, number, isLeased: HasServers, isPersistent: IsLoaded);
+            if (IsLoaded) AddLoad(akka, number, shared);
         });
         await builder.Build().RunAsync();
     }
 
     private static string AddressOf(string node) => $"akka.tcp://{ApplicationSite.SystemName}@{node}";
 
-    private static void AddActors(AkkaConfigurationBuilder akka, int node, bool isLeased)
+    private static void AddActors(AkkaConfigurationBuilder akka, int node, bool isLeased, bool isPersistent)
     {
         Func<IActorContext, long> token = isLeased ? ZabLease.FencingTokenOf : static _ => 0;
         akka.WithSingleton<Requester.Singleton>(ActorKeys.Singleton, Worker.PropsOf(node, ActorKeys.Singleton, token));
         // Sharding's default store needs a shared database, so the application uses distributed data.
         akka.WithShardRegion<Requester.Region>(
             "entities",
-            key => Worker.PropsOf(node, key, token),
+            key => isPersistent ? Props.Create(() => new Ledger(node, key)) : Worker.PropsOf(node, key, token),
             HashCodeMessageExtractor.Create(maxNumberOfShards: 100, request => (request as string)?.Split(' ')[0]),
             new ShardOptions { StateStoreMode = StateStoreMode.DData });
         akka.WithActors((system, actors) => system.ActorOf(Props.Create(() => new Requester(node, actors))));
     }
+
+    private static void AddLoad(AkkaConfigurationBuilder akka, int node, string folder) => akka
+        .AddHocon(Ledger.StoresIn(folder), HoconAddMode.Prepend)
+        .WithActors((system, actors) => system.ActorOf(Props.Create(() => new Troublemaker(node, folder, actors))));
 
     private void UseServers(AkkaConfigurationBuilder akka) => akka
         .AddHocon(

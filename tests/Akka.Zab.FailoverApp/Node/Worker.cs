@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 
 namespace Akka.Zab.FailoverApp;
 
@@ -11,7 +12,17 @@ internal sealed class Worker : ReceiveActor
     {
         _start = new NodeEvent(NodeEvent.Now, node, EventKind.Started, key, tokenOf(Context));
         _start.Print();
-        Receive<string>(request => Sender.Tell($"{request} {node}"));
+        Context.System.EventStream.Subscribe<Job>(Self);
+        Receive<string>(request =>
+        {
+            Troublemaker.ThrowIfBad(request);
+            Sender.Tell($"{request} {node}");
+        });
+        ReceiveAsync<Job>(_ =>
+        {
+            (_start with { At = NodeEvent.Now, Kind = EventKind.Handled }).Print();
+            return Task.Delay(Job.Duration);
+        });
     }
 
     public static Props PropsOf(int node, string key, Func<IActorContext, long> tokenOf) =>

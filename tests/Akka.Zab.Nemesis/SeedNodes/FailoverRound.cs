@@ -3,12 +3,15 @@ using Akka.Zab.FailoverApp;
 namespace Akka.Zab.Nemesis.SeedNodes;
 
 /// <summary>
-/// Runs a fenced singleton, Akka's singleton and shards, with <c>WithZabDowning</c>, through faults. After each, the
-/// application must answer again, and <see cref="Overlaps"/> must find nothing.
+/// Runs a fenced singleton, Akka's singleton and persistent entities, with <c>WithZabDowning</c>, through faults. After
+/// each, the application must answer again, and <see cref="Overlaps"/> and <see cref="LateWork"/> must find nothing.
 /// </summary>
 internal sealed class FailoverRound(FailoverSite site, Random random)
 {
     public const string Mode = "Failover";
+
+    // The first outlasts a takeover. The second fits into a clean stop.
+    private static readonly TimeSpan _longBacklog = TimeSpan.FromSeconds(20), _shortBacklog = TimeSpan.FromSeconds(3);
 
     private static readonly NodeFault[] _shortRound =
         [NodeFault.Kill, NodeFault.Freeze, NodeFault.Isolation, NodeFault.BridgedCut];
@@ -19,7 +22,10 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
         Console.WriteLine(setup);
         // A bridged cut must be decided in the last quarter of stable-after, which a busy machine needs in full.
         var settings = $"{SiteSetup.Timers}\nakka.cluster.split-brain-resolver.stable-after = 20s";
-        await using var site = new FailoverSite(setup.Network, setup.Folder, setup.Servers, setup.Nodes, settings);
+        await using var site = new FailoverSite(setup.Network, setup.Folder, setup.Servers, setup.Nodes, settings)
+        {
+            IsLoaded = true,
+        };
         await new FailoverRound(site, new Random(setup.Seed)).RunAsync(setup.IsShort);
         LogFlood.AssertNone(site.ServerLogs);
     }
@@ -33,15 +39,44 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
         ];
         random.Shuffle(faults);
         await site.StartAsync();
-        foreach (var (name, injectAsync) in faults)
+        // The bad request is last, because it moves the fenced singleton away from the node that has Akka's.
+        foreach (var (name, injectAsync) in faults.Append(("BadRequest", RepeatBadRequestAsync)))
         {
             Console.WriteLine($"  {DateTime.UtcNow:HH:mm:ss} {name}");
-            var survivors = await injectAsync();
-            Assert.Empty(Overlaps.Find(await site.RecoverAsync(survivors)).Select(overlap => $"{overlap}\n"));
+            var events = await site.RecoverAsync(await injectAsync());
+            string[] violations =
+            [
+                .. LateWork.FindMissingEvents(events).Take(5).Select(stored => $"A successor lacks {stored}"),
+                .. LateWork.FindJobs(events).DistinctBy(job => job.Key).Select(job => $"A replaced actor began {job}"),
+                .. Overlaps.Find(events).Select(overlap => $"{overlap}"),
+            ];
+            Assert.True(violations.Length == 0, string.Join('\n', violations));
         }
     }
 
-    /// <summary>A fault of the fenced singleton's node. The other nodes must take over while it lasts.</summary>
+    /// <summary>A request always fails, while nodes pause briefly. No node may end.</summary>
+    private async Task<int[]> RepeatBadRequestAsync()
+    {
+        var sender = site.Nodes[random.Next(site.Nodes.Length)];
+        site.RepeatBadRequest(sender, isOn: true);
+        for (var pauses = 0; pauses < 3; pauses++)
+        {
+            var terms = CountTerms();
+            await site.UntilAsync("two more terms start", site.Nodes, () => Task.FromResult(CountTerms() >= terms + 2));
+            await WaitAsync(maxSeconds: 1);
+            site.Pause(site.Nodes[random.Next(site.Nodes.Length)]);
+            await WaitAsync(maxSeconds: 1.5);
+            await site.HealAsync();
+        }
+        site.RepeatBadRequest(sender, isOn: false);
+        return site.Nodes;
+
+        int CountTerms() => site.Events.Count(one => one is { Kind: EventKind.Started, Key: ActorKeys.Fenced });
+    }
+
+    private Task WaitAsync(double maxSeconds) => Task.Delay(TimeSpan.FromSeconds(maxSeconds * random.NextDouble()));
+
+    /// <summary>A fault of the fenced singleton's busy node. The other nodes must take over while it lasts.</summary>
     private (string, Func<Task<int[]>>) FaultOfLeader(NodeFault fault)
     {
         return ($"{fault}", InjectAsync);
@@ -49,10 +84,15 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
         async Task<int[]> InjectAsync()
         {
             var host = site.HostOf(ActorKeys.Fenced);
+            await site.FillMailboxesAsync(host, fault == NodeFault.CleanStop ? _shortBacklog : _longBacklog);
+            await WaitAsync(maxSeconds: 1);
             var outage = await site.FailAsync(host, fault);
             var seconds = outage.DurationOf(outage.Keys, site.Events)!.Value.TotalSeconds;
             Console.WriteLine($"    {string.Join(", ", outage.Keys)} moved in {seconds:0.0} s");
-            return [.. site.Nodes.Except([host])];
+            int[] survivors = [.. site.Nodes.Except([host])];
+            // The journal then accepts the write that the frozen entity had begun.
+            if (fault == NodeFault.Freeze) await site.AwaitSnapshotsAsync(outage, survivors);
+            return survivors;
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class OverlapsTests
     private static IEnumerable<OverlapKind> Find(string key, string history) =>
         Overlaps.Find([.. Parse(key, history)]).Select(overlap => overlap.Kind);
 
-    private static IEnumerable<NodeEvent> Parse(string key, string history) =>
+    internal static IEnumerable<NodeEvent> Parse(string key, string history) =>
         from words in history.Split(", ").Select(one => one.Split(' '))
         select new NodeEvent(
             TimeSpan.FromSeconds(int.Parse(words[0])), int.Parse(words[1]), Enum.Parse<EventKind>(words[2]), key,
