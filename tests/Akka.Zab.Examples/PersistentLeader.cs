@@ -1,8 +1,6 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
-using Akka.Pattern;
 using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Akka.Zab.Client.Leadership;
@@ -36,9 +34,9 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         public Plain(TaskCompletionSource started) => started.TrySetResult();
     }
 
-    private sealed class Forwarder<T> : ReceiveActor
+    private sealed class Office : ReceiveActor
     {
-        public Forwarder(ChannelWriter<T> received) => Receive<T>(message => received.TryWrite(message));
+        public Office(ChannelWriter<IActorRef> recovered) => Context.ActorOf(Props.Create(() => new Ledger(recovered)));
     }
 
     [Theory, InlineData(Standard), InlineData("akka.persistence.journal.ledgers"), InlineData("ledgers")]
@@ -59,48 +57,28 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task A_persistent_child_is_refused_if_its_journal_already_has_the_filter(bool isSupervised)
+    [Fact]
+    public async Task A_leaders_own_child_recovers_all_events_from_a_journal_that_was_already_running()
     {
         await using var sessions = Sessions(Via.Wire);
-        using var node = Node();
-        await RecoverAsync(node);
-        var errors = Subscribe<Error>(node);
-        var child = LedgerProps();
-        if (isSupervised) child = BackoffSupervisor.Props(child, "ledger", Hang.Limit, Hang.Limit, 0);
+        using ActorSystem first = Node(), second = Node();
+        first.Stop(await RecoverAsync(first));
+        second.Stop(await RecoverAsync(second));
+        var (office, entries) = (Props.Create(() => new Office(_recovered.Writer)), "");
 
-        // The second manager finds the default that the first has set too late.
-        foreach (var path in new[] { "/leaders/a", "/leaders/b" })
+        foreach (var (node, entry) in new[] { (first, "a"), (second, "b"), (first, "c"), (second, "d") })
         {
-            var manager = node.ActorOf(ZabLeadership.Props(sessions, path, _ => child));
-            Error error;
-            do error = await errors.ReadAsync(ct);
-            while (!$"{error.Message}".Contains(path, StringComparison.Ordinal));
-            Assert.Contains($"{Standard}.replay-filter.mode = off", error.Cause.Message);
+            var manager = node.ActorOf(ZabLeadership.Props(sessions, "/leaders/ledger", _ => office));
+            entries = await (await _recovered.Reader.ReadAsync(ct)).Ask<string>(entry, ct);
             node.Stop(manager);
         }
 
-        Assert.False(_recovered.Reader.TryRead(out _));
-        await node.Terminate();
-    }
-
-    [Fact]
-    public async Task Another_child_runs_beside_that_journal_after_a_warning()
-    {
-        await using var sessions = Sessions(Via.Wire);
-        using var node = Node();
-        await RecoverAsync(node);
-        var (warnings, started) = (Subscribe<Warning>(node), new TaskCompletionSource());
-
-        node.ActorOf(ZabLeadership.Props(sessions, "/leaders/plain", _ => Props.Create(() => new Plain(started))));
-
-        await started.Task.WaitAsync(ct);
-        Assert.Contains($"{Standard}.replay-filter.mode = off", $"{(await warnings.ReadAsync(ct)).Message}");
-        await node.Terminate();
+        Assert.Equal("abcd", entries);
+        await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
     [Theory, InlineData("off"), InlineData("fail")]
-    public async Task A_mode_that_the_application_has_set_stays_and_refuses_nothing(string mode)
+    public async Task A_mode_that_the_application_has_set_stays(string mode)
     {
         await using var sessions = Sessions(Via.Wire);
         using var node = Node(more: $"{Standard}.replay-filter.mode = {mode}");
@@ -186,28 +164,7 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
         await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
-    [Fact]
-    public async Task A_persistent_singleton_is_refused_if_its_journal_already_has_the_filter()
-    {
-        using var node = await SingletonNodeAsync();
-        await RecoverAsync(node);
-        var errors = Subscribe<Error>(node);
-
-        ZabSingleton.Start(node, "ledger", _ => LedgerProps());
-
-        Assert.Contains($"{Standard}.replay-filter.mode = off", (await errors.ReadAsync(ct)).Cause.Message);
-        Assert.False(_recovered.Reader.TryRead(out _));
-        await node.Terminate();
-    }
-
     public void Dispose() => _folder.Delete(recursive: true);
-
-    private static ChannelReader<T> Subscribe<T>(ActorSystem node)
-    {
-        var events = Channel.CreateUnbounded<T>();
-        node.EventStream.Subscribe<T>(node.ActorOf(Props.Create(() => new Forwarder<T>(events.Writer))));
-        return events.Reader;
-    }
 
     private Props LedgerProps() => Props.Create(() => new Ledger(_recovered.Writer));
 

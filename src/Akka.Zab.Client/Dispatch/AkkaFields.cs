@@ -6,7 +6,7 @@ using Akka.Dispatch.MessageQueues;
 
 namespace Akka.Zab.Client.Dispatch;
 
-/// <summary>The private fields of Akka.NET that the fence writes, and that the singleton reads.</summary>
+/// <summary>The private fields of Akka.NET through which we stop and observe the application's actors.</summary>
 /// <remarks>
 /// The public ways leave silent gaps. A default mailbox reaches neither a running system nor an actor that names its
 /// own, and wrapped props reach neither entities nor a supervisor's child.
@@ -32,7 +32,7 @@ internal static class AkkaFields
     public static FieldInfo Instance => field ??= Require<ActorBase>(
         typeof(ActorCell).GetField("<Actor>k__BackingField", Private), "ActorCell.Actor");
 
-    /// <summary>Fails the start of whatever needs the fence, which must not run without it.</summary>
+    /// <summary>Fails the start of whatever needs the fields, which must not run without them.</summary>
     /// <exception cref="NotSupportedException">This version of Akka.NET lacks a field.</exception>
     public static void Check() => _ = (Queue, Plugins, Pipelines, Instance);
 

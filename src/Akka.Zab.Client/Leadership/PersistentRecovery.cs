@@ -19,11 +19,15 @@ internal static class PersistentRecovery
         return AkkaFields.Instance.GetValue(cell) switch
         {
             // The supervisor has no child between two attempts.
-            BackoffSupervisorBase => ReplayFilter.IsPersistent(cell.Props) && cell.GetChildren().All(IsPending),
+            BackoffSupervisorBase => IsPersistent(cell.Props) && cell.GetChildren().All(IsPending),
             // The constructor is running, or the actor has stopped.
             null => true,
             var instance => IsRecovering?.DeclaringType!.IsInstanceOfType(instance) == true
                 && IsRecovering.GetValue(instance) is true,
         };
     }
+
+    // A supervisor is given the props of its child.
+    private static bool IsPersistent(Props props) =>
+        props.Type.IsAssignableTo(IsRecovering?.DeclaringType) || props.Arguments.OfType<Props>().Any(IsPersistent);
 }

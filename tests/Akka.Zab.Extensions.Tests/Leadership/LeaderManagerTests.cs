@@ -235,7 +235,7 @@ public sealed class LeaderManagerTests(OneServer server) : MessageTest(server), 
         var (term, _) = await NextTermAsync();
         zab.Tell(join);
         await UntilChildrenAsync("/e", 2);
-        Assert.Equal(new Candidate($"{manager.Path}", term.FencingToken), await observer.GetLeaderAsync());
+        Assert.Equal(new Candidate(Candidacy.DefaultId(manager), term.FencingToken), await observer.GetLeaderAsync());
         Sys.Stop(manager);
         Assert.True((await candidate.NextAsync<BecomeLeader>()).FencingToken > term.FencingToken);
     }
