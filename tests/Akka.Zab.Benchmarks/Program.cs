@@ -34,6 +34,7 @@ const string usage = """
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       follow [SECS=2]                            the delay and cost of one update for Follow, beside Curator's cache
       singleton [ROUNDS=3]                       round trips through the singleton's proxy, beside Akka.NET's
+      fence [TURNS=2000]                         what the check of a lease or term adds to each message of an actor
       leases [COUNT=1000]                        the time for that many leases to change their owner
       lock-names [PER-SECOND=2000] [MINUTES=2]   the tree's size and a bystander's writes, with a lock for each order
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
@@ -78,6 +79,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["singleton", .. var rest] when rest.Length <= 1:
             await SingletonBenchmark.RunAsync(Number(rest, 0, 3));
+            return 0;
+        case ["fence", .. var rest] when rest.Length <= 1:
+            await FenceBenchmark.RunAsync(Number(rest, 0, 2000));
             return 0;
         case ["leases", .. var rest] when rest.Length <= 1:
             await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));

@@ -79,6 +79,24 @@ public sealed class HostAdviceTests
         Assert.Equal(1, await successor.ExecuteScalarAsync());
     }
 
+    [ToolFact]
+    public async Task The_trigger_refuses_a_late_event_whose_number_was_deleted()
+    {
+        if (PostgresServer.Programs is null) throw new MissingException("PostgreSQL is not installed.");
+        using var server = PostgresServer.Start();
+        await using var database = NpgsqlDataSource.Create(server.ConnectionString("postgres"));
+        await RunAsync("CREATE TABLE journal (persistence_id text, sequence_number bigint)");
+        await RunAsync(MarkdownPage.Read("src/docs/develop/akka.md").BlockWith("CREATE TRIGGER"));
+        await RunAsync("INSERT INTO journal VALUES ('a', 1), ('a', 2); DELETE FROM journal WHERE sequence_number < 2");
+
+        var late = await Assert.ThrowsAsync<PostgresException>(() => RunAsync("INSERT INTO journal VALUES ('a', 1)"));
+
+        Assert.Equal(PostgresErrorCodes.RaiseException, late.SqlState);
+        Assert.Equal(2, await RunAsync("INSERT INTO journal VALUES ('a', 3), ('b', 1)"));
+
+        Task<int> RunAsync(string sql) => database.CreateCommand(sql).ExecuteNonQueryAsync();
+    }
+
     private static async Task CallByNameAsync(params string[] settings)
     {
         string[] urls = [.. FreePorts.Of(2).Select(static port => $"http://127.0.0.1:{port}")];
