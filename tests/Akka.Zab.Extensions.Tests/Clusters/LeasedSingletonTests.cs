@@ -14,6 +14,7 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
 /// <summary>Akka's singleton with a <see cref="ZabLease"/>, on the only node of a cluster.</summary>
+[Trait("Tier", "System")]
 public sealed class LeasedSingletonTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
 {
     private readonly TaskCompletionSource _busy = new(TaskCreationOptions.RunContinuationsAsynchronously);
