@@ -8,10 +8,10 @@ internal enum SingletonFault
     /// <summary>On another node, or unknown.</summary>
     Elsewhere,
 
-    /// <summary>On this node: it lacks a permission, or its instance has never worked.</summary>
+    /// <summary>On this node: it lacks a permission, has never reached a server, or its instance has never worked.</summary>
     ThisNode,
 
-    /// <summary>No server answers this node.</summary>
+    /// <summary>No server answers this node any more.</summary>
     Servers,
 }
 

@@ -69,10 +69,12 @@ internal sealed class SingletonStatus(SingletonNode node)
             return new($"This node cannot be a candidate in {node.Path}: {Refusal}", SingletonFault.ThisNode);
         if (ReadFailure is NoAuthException) return new($"{unreadable}: {ReadFailure.Message}", SingletonFault.ThisNode);
         if (!IsUnavailable) return null;
-        if (ReadFailure is not null) return new($"{unreadable}: {ReadFailure.Message}", SingletonFault.Servers);
+        // A node that has never had an answer may have the wrong address, and its rollout must stop.
+        var fault = HasRead ? SingletonFault.Servers : SingletonFault.ThisNode;
+        if (ReadFailure is not null) return new($"{unreadable}: {ReadFailure.Message}", fault);
         return HasRead ? null : new(
             $"{unreadable}: no server has answered. Check that the servers run, and that WithZabClient or "
-            + "akka.zab.client names them.", SingletonFault.Servers);
+            + "akka.zab.client names them.", fault);
     }
 
     // Once an instance has worked, the cause is more likely a database that is down for all nodes.

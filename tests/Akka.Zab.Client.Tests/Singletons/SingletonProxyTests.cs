@@ -140,13 +140,13 @@ public sealed class SingletonProxyTests : SingletonActorTest
     }
 
     [Fact]
-    public void A_node_that_has_never_read_the_election_blames_its_servers()
+    public void A_node_that_has_never_read_the_election_blames_itself()
     {
         Health();
 
         EventFilter.Warning(contains: "no server has answered").ExpectOne(() => Advance(SingletonProxy.SilenceLimit));
 
-        Assert.Equal(SingletonFault.Servers, Health().Fault);
+        Assert.Equal(SingletonFault.ThisNode, Health().Fault);
     }
 
     [Fact]
