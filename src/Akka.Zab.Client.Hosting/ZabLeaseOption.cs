@@ -2,6 +2,7 @@ using Akka.Actor.Setup;
 using Akka.Hosting;
 using Akka.Hosting.Coordination;
 using Akka.Zab.Client.Coordination;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Hosting;
 
@@ -25,9 +26,11 @@ public sealed class ZabLeaseOption : LeaseOptionBase
     /// <summary>Adds the lease's defaults as a fallback to the application's configuration.</summary>
     /// <param name="builder">The actor system's builder.</param>
     /// <param name="setup">Ignored.</param>
+    /// <exception cref="NotSupportedException">This version of Akka.NET lacks a field that the lease needs.</exception>
     public override void Apply(AkkaConfigurationBuilder builder, Setup? setup = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        AkkaFields.Check();
         builder.AddHocon(DefaultLease.Hocon, HoconAddMode.Append);
     }
 }

@@ -1,40 +1,55 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Stops a singleton's manager or a shard region that has no lease, before it handles a message. Settings that are
-/// built in code ignore <c>use-lease</c>, and the short removal margin would then run their actors twice.
+/// Gives the configured lease to a singleton's manager or a shard region that has none, before it handles a message.
+/// Settings from another section or from code ignore <c>use-lease</c>, and an evicted node may run on unaware.
 /// </summary>
-internal sealed class LeaseGuard : ActorProducerPluginBase, IExtension
+internal sealed class LeaseGuard(EvictingNode node) : ActorProducerPluginBase
 {
-    public override bool CanBeAppliedTo(Type actorType) => actorType.FullName
-        is "Akka.Cluster.Tools.Singleton.ClusterSingletonManager" or "Akka.Cluster.Sharding.ShardRegion";
+    private const string Manager = "Akka.Cluster.Tools.Singleton.ClusterSingletonManager";
+    private const string Region = "Akka.Cluster.Sharding.ShardRegion";
 
-    // Akka.NET only logs what a plug-in throws, and would let the actor run.
+    public override bool CanBeAppliedTo(Type actorType) => actorType.FullName is Manager or Region;
+
     public override void AfterIncarnated(ActorBase actor, IActorContext context)
     {
         var arguments = context.Props.Arguments;
         // A region's proxy has the same type and settings, but no props for entities.
         if (!arguments.Any(static argument => argument is Props or Func<string, Props>)) return;
-        if (!ToolSettings.LacksLease(arguments)) return;
-        context.Stop(context.Self);
-        Logging.GetLogger(context.System, typeof(LeaseGuard)).Error(
-            "{0} is stopped, because its settings have no lease, and with WithZabDowning its actors could run twice. "
-            + "Derive them from ClusterSingletonManagerSettings.Create(system) or "
-            + "ClusterShardingSettings.Create(system), or call WithLeaseSettings.", context.Self.Path);
+        if (ToolSettings.LeaseOf(arguments) is not { } section) GiveLease(actor, context);
+        else if (!LeaseDefaults.IsOurs(section)) node.Abstain($"{context.Self.Path} has the lease {section}");
     }
 
-    /// <summary>Registers the guard when the actor system starts, and so before the application's actors.</summary>
-    internal sealed class Provider : ExtensionIdProvider<LeaseGuard>
+    private static void GiveLease(ActorBase actor, IActorContext context)
     {
-        public override LeaseGuard CreateExtension(ExtendedActorSystem system)
+        var isManager = actor.GetType().FullName == Manager;
+        var key = isManager ? LeaseDefaults.SingletonKey
+            : context.Self.Path.Name.StartsWith("sharded-daemon-process-", StringComparison.Ordinal)
+                ? LeaseDefaults.DaemonProcessKey
+                : LeaseDefaults.ShardingKey;
+        // An empty setting is the documented way to do without leases.
+        if (context.System.Settings.Config.GetString(key) is not { Length: > 0 } section) return;
+        Exception? cause = null;
+        try
         {
-            var guard = new LeaseGuard();
-            ActorPlugins.Add(system.ActorPipelineResolver, guard);
-            return guard;
+            var isGiven = isManager
+                ? ToolSettings.TrySetSingletonLease(actor, context.System, section)
+                : ToolSettings.TrySetShardLease(actor, context.System, section);
+            if (isGiven) return;
         }
+        // Akka.NET only logs what a plug-in throws, and would let the actor run.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            cause = e;
+        }
+        context.Stop(context.Self);
+        Logging.GetLogger(context.System, typeof(LeaseGuard)).Error(
+            cause,
+            "{0} is stopped, because its settings have no lease, so its actors could run twice. Derive them from "
+            + "ClusterSingletonManagerSettings.Create(system) or ClusterShardingSettings.Create(system), or call "
+            + "WithLeaseSettings.", context.Self.Path);
     }
 }

@@ -37,6 +37,7 @@ internal sealed class ApplicationFailureDetector(Config config, EventStream even
             && state.Members.FirstOrDefault(member => member.IsServer() && $"{member.Address}" == Address) is { } server
             && server.IsActive() && !state.Unreachable.Contains(server)
             && state.Leader is { } leader && !leader.Equals(server.Address)
-            && cluster.FailureDetector.IsAvailable(leader);
+            && cluster.FailureDetector.IsAvailable(leader)
+            && !Participation.Of(cluster).IsEvicting;
     }
 }

@@ -1,14 +1,12 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Hosting;
 
 /// <summary>
 /// Downs unreachable servers before Akka's resolver can down application nodes for them. Servers run it too, for
-/// applications without this package. On an application node, it also decides a <see cref="BridgedCut"/>.
+/// applications without this package. On a node that runs that resolver, it also decides a <see cref="BridgedCut"/>.
 /// </summary>
 internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 {
@@ -43,24 +41,15 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
-    // Only Akka's internal ReachabilityChanged tells a node that others accuse it. The last server must go too.
+    // The last server must go too, and only the accusations tell it so.
     private void ReceiveAccusations()
     {
-        PropertyInfo? table = null;
-        MethodInfo? isReachable = null;
-        var accusations = new AkkaInternal(
-            "ClusterEvent.ReachabilityChanged",
-            "A node without WithZabSeedNodes that cannot reach the last server may be downed with it.",
-            () =>
-            {
-                table = typeof(ClusterEvent).GetNestedType("ReachabilityChanged", BindingFlags.NonPublic)
-                    ?.GetProperty("Reachability");
-                isReachable = table?.PropertyType.GetMethod("IsReachable", [typeof(UniqueAddress)]);
-                return isReachable?.ReturnType == typeof(bool);
-            });
-        if (!accusations.Check(_log)) return;
-        Receive(table!.DeclaringType, change => Track(
-            _cluster.SelfMember, isReachable!.Invoke(table.GetValue(change), [_cluster.SelfUniqueAddress]) is false));
+        const string Consequence =
+            "A node without WithZabSeedNodes that cannot reach the last server may be downed with it.";
+        if (Accusation.FindEvent(Consequence, _log) is not { } accusations) return;
+        Receive(accusations, change => Track(
+            _cluster.SelfMember,
+            Accusation.ListedBy(change).Any(one => one.Subject.Equals(_cluster.SelfUniqueAddress))));
     }
 
     // Further changes do not restart the timer, because they do not restart Akka's clock of instability.
@@ -85,7 +74,11 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 
     private void DownOtherSide()
     {
-        if (_cluster.IsTerminated) return;
+        if (_cluster.IsTerminated || Participation.Of(_cluster).IsEvicting)
+        {
+            _cut = BridgedCut.None;
+            return;
+        }
         var role = _cluster.VoterRole();
         var members = _cluster.State.Members.Where(ClusterMembers.IsActive).Select(member => new BridgedCut.Node(
             member.Address, member.Status, IsSelf(member), member.IsServer(), member.IsVoter(role),

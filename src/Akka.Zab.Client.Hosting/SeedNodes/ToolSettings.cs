@@ -1,26 +1,55 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Coordination;
+
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Reads the settings among the constructor arguments of a singleton's manager, a shard or its region. It uses
-/// reflection, because this package references neither sharding nor the cluster tools.
+/// Reads and completes the settings of a singleton's manager, a shard or its region. It uses reflection, because this
+/// package references neither sharding nor the cluster tools.
 /// </summary>
 internal static class ToolSettings
 {
-    /// <summary>Returns the role; null if there is none, or no such settings.</summary>
-    public static string? RoleOf(IEnumerable<object?> arguments) =>
-        Read(arguments, "Role").OfType<string>().FirstOrDefault();
+    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
 
-    /// <summary>True if there are such settings, and they name no lease.</summary>
-    public static bool LacksLease(IEnumerable<object?> arguments) => Read(arguments, "LeaseSettings").Contains(null);
+    /// <summary>Returns the role among an actor's constructor arguments; null if there is none.</summary>
+    public static string? RoleOf(IEnumerable<object?> arguments) => Read(arguments, "Role") as string;
 
-    private static IEnumerable<object?> Read(IEnumerable<object?> arguments, string name)
+    /// <summary>Returns the lease's section among an actor's constructor arguments; null if there is none.</summary>
+    public static string? LeaseOf(IEnumerable<object?> arguments) =>
+        (Read(arguments, "LeaseSettings") as LeaseUsageSettings)?.LeaseImplementation;
+
+    /// <summary>Gives a lease to a singleton's manager before its first message; false if Akka.NET has changed.</summary>
+    public static bool TrySetSingletonLease(ActorBase manager, ActorSystem system, string section)
     {
-        foreach (var argument in arguments)
+        if (manager.GetType().GetField("_singletonLeaseName", Private)?.GetValue(manager) is not string name
+            || manager.GetType().GetField("_lease", Private) is not { } field || field.FieldType != typeof(Lease))
         {
-            var type = argument?.GetType();
-            if (type is not { Name: "ClusterSingletonManagerSettings" or "ClusterShardingSettings" }) continue;
-            if (type.GetProperty(name) is { } property) yield return property.GetValue(argument);
-            else if (type.GetField(name) is { } field) yield return field.GetValue(argument);
+            return false;
         }
+        var owner = Cluster.Cluster.Get(system).SelfAddress.HostPort();
+        field.SetValue(manager, LeaseProvider.Get(system).GetLease(name, section, owner));
+        return true;
+    }
+
+    /// <summary>Gives a lease to the shards of a region that has started none; false if Akka.NET has changed.</summary>
+    public static bool TrySetShardLease(ActorBase region, ActorSystem system, string section)
+    {
+        if (region.GetType().GetField("_settings", Private) is not { } field
+            || field.FieldType.GetMethod("WithLeaseSettings", [typeof(LeaseUsageSettings)]) is not { } withLease)
+        {
+            return false;
+        }
+        var retry = system.Settings.Config.GetTimeSpan("akka.cluster.sharding.lease-retry-interval");
+        field.SetValue(region, withLease.Invoke(field.GetValue(region), [new LeaseUsageSettings(section, retry)]));
+        return true;
+    }
+
+    private static object? Read(IEnumerable<object?> arguments, string name)
+    {
+        var settings = arguments.FirstOrDefault(static argument =>
+            argument?.GetType().Name is "ClusterSingletonManagerSettings" or "ClusterShardingSettings");
+        return settings?.GetType().GetProperty(name)?.GetValue(settings)
+            ?? settings?.GetType().GetField(name)?.GetValue(settings);
     }
 }

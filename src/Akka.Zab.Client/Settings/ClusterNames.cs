@@ -9,6 +9,15 @@ internal static class ClusterNames
     /// <summary>The default role of a server.</summary>
     public const string ServerRole = "znode";
 
+    /// <summary>The role of the nodes and servers that are able to let the ensemble decide who is downed.</summary>
+    public const string EvictingRole = "zab-evicting";
+
+    /// <summary>The role of the nodes that may be evicted as soon as their session has ended.</summary>
+    public const string EarlyDowningRole = "zab-downing";
+
+    /// <summary>The system actor of each member to which a node announces whether it takes part in evictions.</summary>
+    public const string Participation = "zab-participation";
+
     /// <summary>The application's system actor that a server tells its address if it was dialled by another one.</summary>
     public const string SeedCheck = "zab-seed-check";
 

@@ -8,7 +8,14 @@ namespace Akka.Zab.Extensions;
 /// unhealthy before the first connection, when the session has ended, and when no server has been reached for the
 /// session timeout. The state comes from the heartbeats; only a chroot, which must exist, takes a request.
 /// </summary>
-internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan sessionTimeout) : IHealthCheck
+/// <param name="clients">The host's sessions.</param>
+/// <param name="sessionTimeout">Their timeout.</param>
+/// <param name="reachesPeers">
+/// True if the host is a cluster node that reaches other nodes. An outage then only degrades it, because it is probably
+/// the servers' own, and would fail the readiness of every node.
+/// </param>
+internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan sessionTimeout, Func<bool> reachesPeers)
+    : IHealthCheck
 {
     // A chroot that existed at the last check is not worth delaying a probe for.
     private static readonly TimeSpan RecheckTimeout = TimeSpan.FromMilliseconds(500);
@@ -52,14 +59,17 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
                 HealthStatus.Degraded, "Connected to a server that has no leader; it answers reads only."),
             // Only a client that does not expire its session by itself stays disconnected for so long.
             ConnectionState.Disconnected when clients.Monitor.DisconnectedFor > sessionTimeout => Result(
-                context.Registration.FailureStatus, $"No server has been reached for the session timeout of {sessionTimeout:c}."),
+                OutageStatus(), $"No server has been reached for the session timeout of {sessionTimeout:c}."),
             ConnectionState.Disconnected => Result(
                 HealthStatus.Degraded, "The connection is lost. The client is reconnecting, and its session may still be alive."),
             ConnectionState.Expired => Result(
-                context.Registration.FailureStatus,
+                OutageStatus(),
                 $"The session has expired, and with it its locks and ephemeral znodes. {clients.Monitor.Failure}".TrimEnd()),
             _ => Result(context.Registration.FailureStatus, "The client is closed."),
         };
+
+        HealthStatus OutageStatus() =>
+            !clients.Monitor.IsRefused && reachesPeers() ? HealthStatus.Degraded : context.Registration.FailureStatus;
 
         HealthCheckResult Result(HealthStatus status, string description) => new(status, description, null, data);
     }

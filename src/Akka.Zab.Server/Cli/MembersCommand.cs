@@ -20,7 +20,10 @@ internal static class MembersCommand
         akka.zab.four-letter-words. The superuser has that role. By default, so do clients with a certificate, and
         those on a loopback address, as with 'zab dev'. After 'zab init', use admin/env.sh or env.ps1.
 
-        JSON: an array of members with address, roles, status and reachable.
+        A second table has the last 20 evictions: which node, when in local time, by which node, and why.
+
+        JSON: an array of members with address, roles, status and reachable. Each eviction is a znode with JSON data
+        beside the leases, named evicted@SYSTEM@HOST:PORT#UID.
         """;
 
     private const string AddDetails = """

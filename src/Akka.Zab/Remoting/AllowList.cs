@@ -42,7 +42,7 @@ internal static class AllowList
         new(SerializerId.Cluster, ClusterMessages.JoinAnswers, [$"{Daemon}/joinSeedNodeProcess-*", $"{Daemon}/firstSeedNodeProcess-*"]),
         new(SerializerId.Cluster, ClusterMessages.JoinAnswers, [ClusterNames.Applications]),
         new(SerializerId.Misc, ["RWHR"], [ClusterNames.Applications]),
-        new(SerializerId.Bytes, [""], [ClusterNames.Applications]),
+        new(SerializerId.Bytes, [""], [ClusterNames.Applications, $"/system/{ClusterNames.Participation}"]),
         new(SerializerId.Cluster, ["HB", ClusterMessages.LegacyHeartbeat], ["/system/cluster/heartbeatReceiver"]),
         new(SerializerId.Cluster, ["HBR", ClusterMessages.LegacyHeartbeatAnswer], [$"{Daemon}/heartbeatSender"]),
         new(SerializerId.Misc, ["RWHB"], ["/system/remote-watcher"]),

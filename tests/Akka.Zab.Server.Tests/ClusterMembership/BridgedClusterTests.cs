@@ -5,7 +5,10 @@ using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>Nodes that are cut off from each other, and all reach the server. The resolver has its own times.</summary>
+/// <summary>
+/// Nodes that are cut off from each other, and all reach the server. The lone node takes no part in evictions, so all
+/// run Akka's resolver, with its own times.
+/// </summary>
 [Trait("Tier", "System")]
 public sealed class BridgedClusterTests
 {
@@ -26,9 +29,10 @@ public sealed class BridgedClusterTests
         {
             foreach (var own in FreePorts.Of(count).Order())
             {
+                var after = nodes.Count == loser ? HostedApplication.WithoutEvictions : "";
                 nodes.Add(await HostedApplication.StartAsync(
                     akka => akka.AddHocon($"{ScriptedDetector.Hocon}\n{resolver}", HoconAddMode.Prepend)
-                        .WithZabSeedNodes($"127.0.0.1:{port}"),
+                        .WithZabSeedNodes($"127.0.0.1:{port}").AddHocon(after, HoconAddMode.Prepend),
                     own));
             }
             await Task.WhenAll(nodes.Select(node => node.HasNodesAsync(count + 1)));

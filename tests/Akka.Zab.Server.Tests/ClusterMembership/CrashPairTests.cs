@@ -9,7 +9,10 @@ using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>A node and a server crash shortly after each other. Akka's timers have half their lengths.</summary>
+/// <summary>
+/// A node and a server crash shortly after each other, in a cluster that runs Akka's resolver because of that node.
+/// Akka's timers have half their lengths.
+/// </summary>
 [Trait("Tier", "System")]
 public sealed class CrashPairTests
 {
@@ -87,7 +90,7 @@ public sealed class CrashPairTests
         await using var server = await InProcessServer.StartAsync(1, [ports[3]], OfServer);
         await using var first = await JoinAsync(0);
         await using var second = await JoinAsync(1);
-        await using var third = await JoinAsync(2);
+        await using var third = await JoinAsync(2, HostedApplication.WithoutEvictions);
         await Task.WhenAll(first.HasNodesAsync(4), second.HasNodesAsync(4));
         Cluster.Cluster[] survivors = [first.Node, second.Node];
 
@@ -99,8 +102,9 @@ public sealed class CrashPairTests
             Hang.Limit, intervalMs: 250);
         return survivors.All(one => !one.IsTerminated && one.SelfMember.Status == MemberStatus.Up);
 
-        Task<HostedApplication> JoinAsync(int node) => HostedApplication.StartAsync(
-            akka => akka.AddHocon(OfNode, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{ports[3]}"),
+        Task<HostedApplication> JoinAsync(int node, string after = "") => HostedApplication.StartAsync(
+            akka => akka.AddHocon(OfNode, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{ports[3]}")
+                .AddHocon(after, HoconAddMode.Prepend),
             ports[node]);
     }
 }

@@ -2,10 +2,15 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Zab.Client;
+using Akka.Zab.Extensions;
 using Akka.Zab.Hosting;
+using Akka.Zab.Replica;
 using Akka.Zab.Server.Tests.Port;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -24,7 +29,7 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
     {
         _server = await InProcessServer.StartAsync(
             1, [_port], "akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms");
-        await _server.ServingAsync();
+        await _server.JoinedAsync();
         _zab = await ZabClient.ConnectAsync(_server.System, []);
     }
 
@@ -65,6 +70,47 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_singleton_or_region_whose_own_settings_omit_the_lease_gets_it()
+    {
+        await using var node = await StartAsync();
+        var system = node.System;
+        var all = HashCodeMessageExtractor.Create(1, static message => message as string);
+        var singleton = ClusterSingletonManagerSettings.Create(WithoutLease("singleton"));
+        var shards = ClusterShardingSettings.Create(WithoutLease("sharding"), WithoutLease("singleton"))
+            .WithStateStoreMode(StateStoreMode.DData);
+
+        system.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new Echo()), singleton), "own");
+        var region = await ClusterSharding.Get(system).StartAsync("own", Props.Create(() => new Echo()), shards, all);
+
+        await region.Ask("a", Hang.Limit);
+        Assert.Contains("orders-shard-own-0", await LeasesAsync());
+        await Poll.UntilAsync(
+            async () => (await LeasesAsync()).Contains("orders-singleton-akka://orders/user/own"), Hang.Limit);
+
+        Config WithoutLease(string tool) => ConfigurationFactory
+            .ParseString("use-lease = \"\"").WithFallback(system.Settings.Config.GetConfig($"akka.cluster.{tool}"));
+    }
+
+    [Theory]
+    [InlineData("", false, 40)]
+    [InlineData("", true, 10)]
+    [InlineData("akka.zab-lease.session-timeout = 15s", false, 15)]
+    [InlineData("akka.cluster.split-brain-resolver.stable-after = 7s", false, 14)]
+    public async Task The_leases_session_lasts_until_its_actors_could_move(string hocon, bool isEarly, int seconds)
+    {
+        await using var node = await StartAsync(
+            akka => (isEarly ? akka.WithZabDowning() : akka).AddHocon(hocon, HoconAddMode.Prepend));
+        await WorksAsync(node);
+
+        var lease = await _zab.ExistsAsync("/leases/orders-shard-accounts-0");
+
+        var tree = await TreeRequest.SendAsync(
+            await _server.System.ActorSelection("/system/zab/replica").ResolveOne(Hang.Limit), Hang.Limit);
+        Assert.True(tree.TryGetSession(lease!.Value.EphemeralOwner, out var session));
+        Assert.Equal(seconds * 1000, session.TimeoutMs);
+    }
+
+    [Fact]
     public async Task The_line_of_the_manual_turns_the_lease_off()
     {
         var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/operate/akka-cluster.md"));
@@ -101,23 +147,34 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_is_unhealthy_while_it_is_cut_off_from_the_servers()
+    public async Task A_node_is_only_degraded_during_an_outage_of_the_servers()
     {
-        await using var node = await StartAsync();
+        await using var node = await StartAsync(
+            static akka => akka.AddHocon("akka.zab-lease.session-timeout = 10s", HoconAddMode.Prepend)
+                .WithZabSingleton<DefaultLeaseTests>("ledger", static _ => Props.Create(() => new Echo())),
+            services: static services =>
+            {
+                services.AddZabClient();
+                services.AddHealthChecks().AddZab();
+            });
+        string[] checks = [Check, "zab-singleton-ledger", "zab"];
         await WorksAsync(node);
+        foreach (var check in checks) await BecomesAsync(node, HealthStatus.Healthy, check);
         await _zab.DisposeAsync();
 
         await _server.StopSystemAsync();
 
         await node.LogsAsync("cannot be used: No server");
-        Assert.Equal(HealthStatus.Unhealthy, (await node.CheckHealthAsync(Check)).Status);
+        // The client's check is degraded anyway for as long as its session may live.
+        await Poll.UntilAsync(async () => (await node.CheckHealthAsync("zab")).Data["state"] is "Expired", Hang.Limit);
+        foreach (var check in checks) await BecomesAsync(node, HealthStatus.Degraded, check);
         await _server.StartSystemAsync();
         await BecomesAsync(node, HealthStatus.Healthy);
         await WorksAsync(node);
     }
 
-    private static Task BecomesAsync(HostedApplication node, HealthStatus status) =>
-        Poll.UntilAsync(async () => (await node.CheckHealthAsync(Check)).Status == status, Hang.Limit);
+    private static Task BecomesAsync(HostedApplication node, HealthStatus status, string check = Check) =>
+        Poll.UntilAsync(async () => (await node.CheckHealthAsync(check)).Status == status, Hang.Limit);
 
     private static Task WorksAsync(HostedApplication node)
     {
@@ -132,8 +189,12 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
     private async Task<HashSet<string>> LeasesAsync() =>
         [.. (await _zab.GetChildrenAsync("/leases")).Names.Select(Uri.UnescapeDataString)];
 
-    private Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder>? more = null, string? role = null) =>
-        HostedApplication.StartAsync(akka =>
+    private Task<HostedApplication> StartAsync(
+        Action<AkkaConfigurationBuilder>? more = null, string? role = null, Action<IServiceCollection>? services = null)
+    {
+        return HostedApplication.StartAsync(Configure, services: services);
+
+        void Configure(AkkaConfigurationBuilder akka)
         {
             akka.WithClustering(new ClusterOptions { Roles = role is null ? [] : [role] })
                 .WithZabSeedNodes($"127.0.0.1:{_port}")
@@ -143,7 +204,8 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
                     HashCodeMessageExtractor.Create(1, message => message as string),
                     new ShardOptions { Role = role, StateStoreMode = StateStoreMode.DData });
             more?.Invoke(akka);
-        });
+        }
+    }
 
     private sealed class Echo : UntypedActor
     {

@@ -12,6 +12,12 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 /// <summary>An Akka.Hosting application called orders. It ends like a crash, without leaving its cluster.</summary>
 internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log) : IAsyncDisposable
 {
+    /// <summary>
+    /// Settings after <c>WithZabSeedNodes</c> that give a node the roles of the last release. Its cluster then runs
+    /// Akka's resolver.
+    /// </summary>
+    public const string WithoutEvictions = "akka.cluster.roles = [zab-app]";
+
     public ActorSystem System { get; } = host.Services.GetRequiredService<ActorSystem>();
 
     public Cluster.Cluster Node => Cluster.Cluster.Get(System);
@@ -24,11 +30,13 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public string Log => string.Join('\n', log);
 
-    public static async Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder> configure, int port = 0)
+    public static async Task<HostedApplication> StartAsync(
+        Action<AkkaConfigurationBuilder> configure, int port = 0, Action<IServiceCollection>? services = null)
     {
         var log = new ConcurrentQueue<string>();
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddHealthChecks();
+        services?.Invoke(builder.Services);
         builder.Services.AddAkka("orders", akka => configure(akka
             .AddHocon(
                 $$"""

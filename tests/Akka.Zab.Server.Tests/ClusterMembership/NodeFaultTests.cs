@@ -83,7 +83,7 @@ public sealed class NodeFaultTests
     {
         await using var server = await InProcessServer.StartAsync(1, [_port], Settings);
         await using var healthy = await JoinAsync(_port);
-        await using var removed = await JoinAsync(_port);
+        await using var removed = await JoinAsync(_port, after: HostedApplication.WithoutEvictions);
         await Task.WhenAll(healthy.HasNodesAsync(3), removed.HasNodesAsync(3));
 
         IInternalActorRef[] paused = [removed.ClusterDaemon, removed.SystemActor("cluster", "heartbeatReceiver")];
@@ -114,10 +114,12 @@ public sealed class NodeFaultTests
         Assert.False(MembershipActor.IsLeavingApplication(server.System));
     }
 
-    private static Task<HostedApplication> JoinAsync(int server, int port = 0, bool accuses = false) =>
+    private static Task<HostedApplication> JoinAsync(
+        int server, int port = 0, bool accuses = false, string after = "") =>
         HostedApplication.StartAsync(
             akka => akka
                 .AddHocon($"{Times}\n{(accuses ? "" : NoAccusations)}", HoconAddMode.Prepend)
-                .WithZabSeedNodes($"127.0.0.1:{server}"),
+                .WithZabSeedNodes($"127.0.0.1:{server}")
+                .AddHocon(after, HoconAddMode.Prepend),
             port);
 }

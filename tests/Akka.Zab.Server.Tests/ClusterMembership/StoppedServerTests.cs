@@ -16,9 +16,11 @@ public sealed class StoppedServerTests
         var (running, stopped) = (FreePorts.One(), FreePorts.One());
         var (reports, laterReports) = (Channel.CreateUnbounded<object>(), Channel.CreateUnbounded<object>());
         await using var server = await StartServerAsync(running, reports);
+        // The stand-ins accept no session, so a node that takes part in evictions would keep dialling both for one.
         await using var node = await HostedApplication.StartAsync(akka => akka
             .AddHocon("akka.remote.retry-gate-closed-for = 500ms", HoconAddMode.Prepend)
-            .WithZabSeedNodes($"127.0.0.1:{running},127.0.0.1:{stopped}"));
+            .WithZabSeedNodes($"127.0.0.1:{running},127.0.0.1:{stopped}")
+            .AddHocon(HostedApplication.WithoutEvictions, HoconAddMode.Prepend));
 
         await ReceiveAsync(reports, 3);
         var logged = node.CountLines($":{stopped}");

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
 using Akka.Cluster.Sharding;
-using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Zab.Client;
@@ -19,9 +18,8 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class ZabDowningTests : IAsyncLifetime
 {
-    // Akka's resolver never decides in these tests, and its own removal margin would be as long.
-    private const string NoResolver = "akka.cluster.split-brain-resolver.stable-after = 1h";
-    private const string Unleased = "because its settings have no lease";
+    // Without WithZabDowning, a node would be evicted after this time, and its actors would move after twice as long.
+    private const string Times = "akka.cluster.split-brain-resolver.stable-after = 20s";
 
     private static readonly IMessageExtractor OneShard = HashCodeMessageExtractor.Create(1, static _ => "a");
 
@@ -34,8 +32,8 @@ public sealed class ZabDowningTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _server = await InProcessServer.StartAsync(
-            1, [_port], $"akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms\n{NoResolver}");
-        await _server.ServingAsync();
+            1, [_port], $"akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms\n{Times}");
+        await _server.JoinedAsync();
         _zab = await ZabClient.ConnectAsync(_server.System, []);
     }
 
@@ -62,6 +60,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
         Assert.Equal(MemberStatus.Up, second.Node.State.Unreachable.Single().Status);
         await first.System.Terminate();
 
+        await second.LogsAsync("It was unreachable when its session ended.");
         var after = await TokensAsync(third);
         Assert.True(after.Singleton > before.Singleton && after.Entity > before.Entity, $"{before}, then {after}");
         await second.HasNodesAsync(3);
@@ -83,7 +82,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
             Hang.Limit);
         Assert.Equal(TimeSpan.FromSeconds(1), node.Node.DowningProvider.DownRemovalMargin);
         Assert.Equal(HealthStatus.Healthy, (await node.CheckHealthAsync("zab-lease")).Status);
-        Assert.Equal(0, node.CountLines(Unleased));
+        Assert.False(EvictionSite.RunsResolver(node.System));
     }
 
     [Fact]
@@ -94,7 +93,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
             .WithClustering(new ClusterOptions { Roles = ["web"] }).WithZabDowning().WithZabSeedNodes(Seeds));
 
         Assert.Equal(TimeSpan.FromSeconds(7), node.Node.DowningProvider.DownRemovalMargin);
-        Assert.Equal(["web", "zab-app", "zab-downing"], node.Node.SelfRoles.Order());
+        Assert.Equal(["web", "zab-app", "zab-downing", "zab-evicting"], node.Node.SelfRoles.Order());
     }
 
     [Fact]
@@ -108,26 +107,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
         Assert.Equal(ZnodeType.Persistent, export.Znodes.First().Type);
     }
 
-    [Fact]
-    public async Task A_node_needs_only_the_permissions_of_its_leases_and_reports_their_lack()
-    {
-        await _zab.CreateAsync("/leases", [], acl: Allow(Permissions.Read | Permissions.Admin));
-        await _zab.SetAclAsync("/", Acl.ReadOnly);
-        await using var node = await StartAsync();
-        await node.LogsAsync("WithZabDowning cannot create /leases/node@orders@127.0.0.1:");
-
-        await _zab.SetAclAsync("/leases", Allow(Permissions.Read | Permissions.Create | Permissions.Delete));
-
-        await HasZnodeAsync();
-        Assert.Equal(1, node.CountLines("WithZabDowning cannot create"));
-
-        static Acl[] Allow(Permissions permissions) => [Acl.Open[0] with { Permissions = permissions }];
-    }
-
     [Theory]
-    [InlineData("split-brain-resolver.active-strategy = keep-oldest", "but this node uses keep-oldest")]
-    [InlineData("split-brain-resolver.active-strategy = down-all", "but this node uses down-all")]
-    [InlineData("downing-provider-class = \"\"", "but this node uses NoDowning")]
     [InlineData("roles = [zab-app]", "Call WithZabDowning after WithClustering")]
     [InlineData("singleton.use-lease = \"\"", "removed the lease from akka.cluster.singleton.use-lease,")]
     [InlineData("sharding.use-lease = \"\"", "removed the lease from akka.cluster.sharding.use-lease,")]
@@ -140,43 +120,15 @@ public sealed class ZabDowningTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Lease_majority_fails_the_start()
+    public async Task Lease_majority_keeps_the_resolver_and_its_margin()
     {
         var resolver = new LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() };
 
-        var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedApplication.StartAsync(akka => akka
-            .WithClustering(new() { SplitBrainResolver = resolver }).WithZabSeedNodes(Seeds).WithZabDowning()));
-
-        Assert.Contains("but this node uses lease-majority", error.Message);
-    }
-
-    [Fact]
-    public async Task A_singleton_or_region_whose_code_omits_the_lease_is_stopped_but_no_proxy()
-    {
-        IActorRef manager = null!, region = null!, proxy = null!;
         await using var node = await HostedApplication.StartAsync(akka => akka
-            .WithZabSeedNodes(Seeds)
-            .WithActors((system, _) =>
-            {
-                var sharding = ClusterSharding.Get(system);
-                var singleton = ClusterSingletonManagerSettings.Create(WithoutLease(system, "singleton"));
-                var shards = ClusterShardingSettings.Create(
-                    WithoutLease(system, "sharding"), system.Settings.Config.GetConfig("akka.cluster.singleton"));
-                manager = system.ActorOf(ClusterSingletonManager.Props(Fenced.Props, singleton));
-                proxy = sharding.StartProxy("elsewhere", "zab-app", OneShard);
-                region = sharding.Start("accounts", Fenced.Props, shards, OneShard);
-            })
-            .AddHocon("akka.cluster.sharding.state-store-mode = ddata", HoconAddMode.Prepend)
-            .WithZabDowning());
+            .WithClustering(new() { SplitBrainResolver = resolver }).WithZabSeedNodes(Seeds).WithZabDowning());
 
-        await Task.WhenAll(manager.WatchAsync(), region.WatchAsync()).WaitAsync(Hang.Limit);
-
-        await node.LogsAsync($"{manager.Path} is stopped, {Unleased}");
-        await node.LogsAsync($"{region.Path} is stopped, {Unleased}");
-        await proxy.Ask<CurrentShardRegionState>(GetShardRegionState.Instance, Hang.Limit);
-
-        static Config WithoutLease(ActorSystem system, string tool) => ConfigurationFactory
-            .ParseString("use-lease = \"\"").WithFallback(system.Settings.Config.GetConfig($"akka.cluster.{tool}"));
+        await HostedApplication.UntilAsync(() => EvictionSite.RunsResolver(node.System));
+        Assert.Equal(TimeSpan.FromSeconds(20), node.Node.DowningProvider.DownRemovalMargin);
     }
 
     [Fact]
@@ -217,7 +169,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
     private Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder>? more = null) =>
         HostedApplication.StartAsync(akka =>
         {
-            akka.AddHocon($"{NoResolver}\n{ScriptedDetector.Hocon}", HoconAddMode.Prepend)
+            akka.AddHocon($"{Times}\n{ScriptedDetector.Hocon}", HoconAddMode.Prepend)
                 .WithZabSeedNodes(Seeds).WithZabDowning();
             more?.Invoke(akka);
         });

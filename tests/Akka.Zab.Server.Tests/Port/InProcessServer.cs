@@ -57,6 +57,10 @@ internal sealed class InProcessServer : IAsyncDisposable
 
     public Task ServingAsync() => Zab.Get(System).WhenServingAsync().WaitAsync(Hang.Limit);
 
+    /// <summary>Waits until it is up in its cluster. A node that comes earlier waits for seed-node-timeout.</summary>
+    public Task JoinedAsync() =>
+        Poll.UntilAsync(() => Cluster.Cluster.Get(System).SelfMember.Status == Cluster.MemberStatus.Up, Hang.Limit);
+
     /// <summary>Completes when the log has a warning with this text, or had one.</summary>
     public Task WarnsAsync(string text)
     {

@@ -37,7 +37,8 @@ internal sealed class ServerDowningProvider : IDowningProvider
 
     /// <summary>
     /// Runs the resolver for application nodes while this server hears one, and that for all nodes if there are none.
-    /// In between it runs neither, because it cannot tell the application's failure from its own isolation.
+    /// In between it runs neither, because it cannot tell the application's failure from its own isolation. It also
+    /// runs neither while the ensemble decides who is downed.
     /// </summary>
     private sealed class ResolverSwitch : ReceiveActor, IWithTimers
     {
@@ -80,7 +81,8 @@ internal sealed class ServerDowningProvider : IDowningProvider
         {
             var nodes = _cluster.Applications();
             if (nodes.Length > 0) CheckSoon();
-            var provider = _heartbeats.HasLostApplication ? null
+            var isEvicting = nodes.Length > 0 && Participation.Of(_cluster).IsEvicting;
+            var provider = isEvicting || _heartbeats.HasLostApplication ? null
                 : nodes.Any(ClusterMembers.IsCounted) ? _providers._applicationNodes
                 : _providers._allNodes;
             if (provider == _provider) return;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Zab.Client;
@@ -13,6 +14,9 @@ internal sealed class AkkaClusterReader(ActorSystem system)
     private static readonly ConditionalWeakTable<ActorSystem, AkkaClusterReader> BySystem = [];
 
     private volatile Func<Member, bool> _isSilent = static _ => false;
+
+    /// <summary>The latest evictions, the newest first. Only <c>zab server</c> lists them.</summary>
+    public IReadOnlyList<EvictedNode> Evictions { get; set; } = [];
 
     public static AkkaClusterReader Of(ActorSystem system) => BySystem.GetValue(system, static key => new(key));
 
@@ -38,7 +42,11 @@ internal sealed class AkkaClusterReader(ActorSystem system)
     }
 
     /// <summary>Answers a client's <see cref="GetAkkaMembers"/>.</summary>
-    public Reply Answer(ZabSettings settings, Identities who) => SessionListing.IsAllowed(settings, who)
-        ? new PieceReply(Encoding.UTF8.GetBytes(AkkaMember.ToJson(Read()).ToJsonString()), More: false)
-        : new ErrorReply(ZabError.NoAuth);
+    public Reply Answer(ZabSettings settings, Identities who)
+    {
+        if (!SessionListing.IsAllowed(settings, who)) return new ErrorReply(ZabError.NoAuth);
+        var entries = new JsonArray(
+            [.. Read().Select(static member => member.ToJson()), .. Evictions.Select(static node => node.ToJson())]);
+        return new PieceReply(Encoding.UTF8.GetBytes(entries.ToJsonString()), More: false);
+    }
 }

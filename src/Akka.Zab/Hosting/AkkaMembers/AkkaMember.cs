@@ -9,23 +9,23 @@ namespace Akka.Zab.Hosting;
 /// <param name="IsReachable">False if the cluster or this server misses its heartbeats.</param>
 internal sealed record AkkaMember(string Address, IReadOnlyList<string> Roles, string Status, bool IsReachable)
 {
-    /// <summary>Returns the JSON of both the client port and <c>zab members --akka --json</c>.</summary>
-    public static JsonArray ToJson(IEnumerable<AkkaMember> members) =>
-        new([.. members.Select(static member => new JsonObject
-        {
-            ["address"] = member.Address,
-            ["roles"] = new JsonArray([.. member.Roles.Select(static role => (JsonNode)role)]),
-            ["status"] = member.Status,
-            ["reachable"] = member.IsReachable,
-        })]);
-
-    /// <summary>Reads the result of <see cref="ToJson"/>.</summary>
+    /// <summary>Reads the members among the entries of a server's reply.</summary>
     public static AkkaMember[] Parse(byte[] json) =>
     [
-        .. JsonNode.Parse(json)!.AsArray().Select(static member => new AkkaMember(
-            (string)member!["address"]!,
-            [.. member["roles"]!.AsArray().Select(static role => (string)role!)],
-            (string)member["status"]!,
-            (bool)member["reachable"]!)),
+        .. JsonNode.Parse(json)!.AsArray().Where(static entry => entry!["evicted"] is null)
+            .Select(static member => new AkkaMember(
+                (string)member!["address"]!,
+                [.. member["roles"]!.AsArray().Select(static role => (string)role!)],
+                (string)member["status"]!,
+                (bool)member["reachable"]!)),
     ];
+
+    /// <summary>Returns an entry of both a server's reply and <c>zab members --akka --json</c>.</summary>
+    public JsonObject ToJson() => new()
+    {
+        ["address"] = Address,
+        ["roles"] = new JsonArray([.. Roles.Select(static role => (JsonNode)role)]),
+        ["status"] = Status,
+        ["reachable"] = IsReachable,
+    };
 }

@@ -1,0 +1,49 @@
+using Akka.Cluster;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Follows the znodes of the other nodes, including those that the cluster has downed.</summary>
+/// <remarks>
+/// A downed node may still run, and have no record: an operator has downed it, or the record was deleted or lost in a
+/// restore. When it returns, it would evict the nodes that it remembers. Those remember it too, and ask first.
+/// </remarks>
+internal sealed class PeerWatches(NodeZnodes znodes) : IDisposable
+{
+    private const int MaxDowned = 256;
+
+    private readonly Dictionary<UniqueAddress, NodeWatch> _members = [];
+    private readonly OrderedDictionary<UniqueAddress, NodeWatch> _downed = [];
+
+    /// <summary>The downed nodes that have a session, and no record.</summary>
+    public IEnumerable<UniqueAddress> Returned => _downed
+        .Where(static node => node.Value is { IsLoaded: true, HasZnode: true, IsEvicted: false })
+        .Select(static node => node.Key);
+
+    /// <summary>Returns a member's watch; null if it is no application node, or has been downed.</summary>
+    public NodeWatch? Find(UniqueAddress member) => _members.GetValueOrDefault(member);
+
+    public void Add(UniqueAddress member)
+    {
+        if (!_members.ContainsKey(member)) _members[member] = znodes.Watch(member);
+    }
+
+    public void Remove(UniqueAddress member)
+    {
+        if (_members.Remove(member, out var watch)) watch.Dispose();
+    }
+
+    /// <summary>Keeps following a member that has been downed, in place of the oldest if there are too many.</summary>
+    public void KeepAsDowned(UniqueAddress member)
+    {
+        if (!_members.Remove(member, out var watch)) return;
+        _downed[member] = watch;
+        if (_downed.Count <= MaxDowned) return;
+        _downed.GetAt(0).Value.Dispose();
+        _downed.RemoveAt(0);
+    }
+
+    public void Dispose()
+    {
+        foreach (var watch in _members.Values.Concat(_downed.Values)) watch.Dispose();
+    }
+}
