@@ -20,6 +20,7 @@ const string usage = """
                                                  zab=20, etcd=20, zookeeper=4; needs root
       app-failover [ROUNDS=3] [SITES=3]          the time until an application's singletons and shards answer again,
                                                  beside Akka.NET alone; SITES applications run at once; needs root
+      app-failover cluster [SITES=3]             the same after faults of the cluster, by way of downing; needs root
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
                                                  pause-one, flapping, distant, load; needs root
       soak [MINUTES=60]                          heap, threads and descriptors under churn; fails unless they level off
@@ -112,6 +113,11 @@ static async Task<int> RunAsync(string[] args)
             return exitCode;
         case [Namespaces.Mode, var work, "silent-leader", .. var rest]:
             await SilentLeaderRun.RunAsync(rest, Namespaces.CreateNetwork(), work);
+            return 0;
+        case [Namespaces.Mode, var work, "app-failover", "cluster", .. var rest]:
+            Namespaces.Enter();
+            using (var run = new ClusterFaultRun(work))
+                await run.RunAsync(Number(rest, 0, 3));
             return 0;
         case [Namespaces.Mode, var work, "app-failover", .. var rest]:
             Namespaces.Enter();

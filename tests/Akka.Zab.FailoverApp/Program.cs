@@ -1,12 +1,12 @@
 using System.Globalization;
 using Akka.Zab.FailoverApp;
 
-if (args is not [var number, var host, var seeds, var certificates, var shared, var settings])
+if (args is not [var number, var host, var seeds, var certificates, var shared, var isEarly, var settings])
 {
     await Console.Error.WriteLineAsync("The benchmark \"app-failover\" and the nemesis start this program.");
     return 2;
 }
 
 await new FailoverNode(int.Parse(number, CultureInfo.InvariantCulture), host, seeds, certificates, shared)
-    .RunAsync(settings);
+    .RunAsync(settings, bool.Parse(isEarly));
 return 0;

@@ -19,7 +19,7 @@ public enum NodeFault
     CleanStop,
 }
 
-/// <summary>Three nodes of this application, with three servers or with Akka.NET alone, and their events.</summary>
+/// <summary>Three or more nodes of this application, with servers or with Akka.NET alone, and their events.</summary>
 /// <inheritdoc cref="ApplicationSite(ServerNetwork, string, int[], int[], string, string?)" path="/param"/>
 public sealed class FailoverSite(
     ServerNetwork network, string folder, int[] servers, int[] nodes, string settings, string? zab = null)
@@ -31,6 +31,9 @@ public sealed class FailoverSite(
 
     /// <summary>True for persistent entities, backlogs and bad requests, which need servers.</summary>
     public bool IsLoaded { get; init; }
+
+    /// <summary>False for nodes that use the servers without <c>WithZabDowning</c>.</summary>
+    public bool IsEarly { get; init; } = true;
 
     /// <summary>The events so far. <see cref="FailAsync"/> discards the earlier requests and member counts.</summary>
     public NodeEvent[] Events
@@ -107,7 +110,7 @@ public sealed class FailoverSite(
         await UntilAsync("one application answers", survivors, () =>
         {
             StartIfEnded([.. Nodes.Except(survivors)]);
-            return Task.FromResult((whole = IsWhole(events = Events) ? whole + 1 : 0) >= 4);
+            return Task.FromResult((whole = IsWhole(Nodes, events = Events) ? whole + 1 : 0) >= 4);
         });
         return events;
     }
@@ -140,6 +143,12 @@ public sealed class FailoverSite(
                 .All(key => stored[key].Count() > 2 * Ledger.SnapshotInterval));
         });
 
+    /// <summary>True if these nodes and the servers are the whole cluster, in which each actor runs once.</summary>
+    public bool IsWhole(int[] nodes) => IsWhole(nodes, Events);
+
+    /// <summary>True if each actor has answered each of these nodes in the last 2 s.</summary>
+    public bool IsServed(int[] nodes) => Events is var events && nodes.All(host => HasAnswers(host, Keys, events));
+
     public override void Pause(int host)
     {
         Record(host, EventKind.Frozen);
@@ -158,7 +167,10 @@ public sealed class FailoverSite(
             ? (AddressesOf(Nodes, FailoverNode.Port), "")
             : (AddressesOf(Servers, InitSetup.AkkaPort), $"{Setup.Folder}/clients");
         string[] arguments =
-            [$"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, IsLoaded ? _shared : "", Settings];
+        [
+            $"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, IsLoaded ? _shared : "", $"{IsEarly}",
+            Settings,
+        ];
         var process = StartOn(host, Command.For(typeof(FailoverSite).Assembly, arguments));
         _numbers[host] = number;
         _ = ReadAsync(process, number);
@@ -182,9 +194,9 @@ public sealed class FailoverSite(
         lock (_events) _events.Add(happened);
     }
 
-    private bool IsWhole(NodeEvent[] events) =>
-        Nodes.All(host => MembersSeenBy(host, events) == Servers.Length + Nodes.Length)
-        && Nodes.All(host => HasAnswers(host, Keys, events))
+    private bool IsWhole(int[] nodes, NodeEvent[] events) =>
+        nodes.All(host => MembersSeenBy(host, events) == Servers.Length + nodes.Length)
+        && nodes.All(host => HasAnswers(host, Keys, events))
         && Instance.AllOf(events).Count(instance => instance.IsRunning) == Keys.Length;
 
     private long MembersSeenBy(int host, NodeEvent[] events) =>

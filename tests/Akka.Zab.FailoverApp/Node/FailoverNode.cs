@@ -26,7 +26,8 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
 
     /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
     /// <param name="settings">HOCON that overrides the defaults.</param>
-    public async Task RunAsync(string settings)
+    /// <param name="isEarly">True to call <c>WithZabDowning</c>, if there are servers.</param>
+    public async Task RunAsync(string settings, bool isEarly)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddAkka(ApplicationSite.SystemName, akka =>
@@ -34,6 +35,7 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
             akka.AddHocon($"{DemoSettings.FewerThreads}\n{settings}", HoconAddMode.Prepend).WithRemoting(host, Port);
             if (HasServers) UseServers(akka);
             else akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds.Split(',').Select(AddressOf)] });
+            if (HasServers && isEarly) akka.WithZabDowning();
             AddActors(akka, number, isLeased: HasServers, isPersistent: IsLoaded);
             if (IsLoaded) AddLoad(akka, number, shared);
         });
@@ -71,7 +73,6 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
             """,
             HoconAddMode.Prepend)
         .WithZabSeedNodes(seeds)
-        .WithZabDowning()
         .WithZabSingleton<Requester.Fenced>(
             ActorKeys.Fenced, term => Worker.PropsOf(number, ActorKeys.Fenced, _ => term.FencingToken));
 }

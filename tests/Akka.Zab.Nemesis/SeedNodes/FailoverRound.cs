@@ -3,8 +3,9 @@ using Akka.Zab.FailoverApp;
 namespace Akka.Zab.Nemesis.SeedNodes;
 
 /// <summary>
-/// Runs a fenced singleton, Akka's singleton and persistent entities, with <c>WithZabDowning</c>, through faults. After
-/// each, the application must answer again, and <see cref="Overlaps"/> and <see cref="LateWork"/> must find nothing.
+/// Runs a fenced singleton, Akka's singleton and persistent entities through faults, with <c>WithZabDowning</c> if the
+/// seed is odd. After each fault, the application must answer again, and <see cref="Overlaps"/> and
+/// <see cref="LateWork"/> must find nothing.
 /// </summary>
 internal sealed class FailoverRound(FailoverSite site, Random random)
 {
@@ -16,15 +17,16 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
     private static readonly NodeFault[] _shortRound =
         [NodeFault.Kill, NodeFault.Freeze, NodeFault.Isolation, NodeFault.BridgedCut];
 
-    /// <summary>Runs one round. A long one adds a clean stop, and the <see cref="SampleFaults"/>.</summary>
+    /// <summary>Runs one round. A long one has every fault, including the <see cref="SampleFaults"/>.</summary>
     public static async Task RunAsync(SiteSetup setup)
     {
         Console.WriteLine(setup);
-        // A bridged cut must be decided in the last quarter of stable-after, which a busy machine needs in full.
+        // After an outage, a busy machine needs the whole of stable-after until all nodes have returned.
         var settings = $"{SiteSetup.Timers}\nakka.cluster.split-brain-resolver.stable-after = 20s";
         await using var site = new FailoverSite(setup.Network, setup.Folder, setup.Servers, setup.Nodes, settings)
         {
             IsLoaded = true,
+            IsEarly = setup.Seed % 2 == 1,
         };
         await new FailoverRound(site, new Random(setup.Seed)).RunAsync(setup.IsShort);
         LogFlood.AssertNone(site.ServerLogs);
@@ -35,7 +37,9 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
         (string Name, Func<Task<int[]>> InjectAsync)[] faults =
         [
             .. (isShort ? _shortRound : Enum.GetValues<NodeFault>()).Select(FaultOfLeader),
-            .. (isShort ? [] : new SampleFaults(site, random, SiteSetup.StableAfter).All).Select(FaultOfAnybody),
+            .. (isShort ? [ClusterFault.ServersWithMinority] : ClusterFault.All).Select(FaultOfCluster),
+            .. (isShort ? [] : new SampleFaults(site, random, SiteSetup.StableAfter, isEvicting: true).All)
+                .Select(FaultOfAnybody),
         ];
         random.Shuffle(faults);
         await site.StartAsync();
@@ -93,6 +97,20 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
             // The journal then accepts the write that the frozen entity had begun.
             if (fault == NodeFault.Freeze) await site.AwaitSnapshotsAsync(outage, survivors);
             return survivors;
+        }
+    }
+
+    /// <summary>A fault that Akka's resolver answers wrongly. Every healthy node must stay, and be served.</summary>
+    private (string, Func<Task<int[]>>) FaultOfCluster(ClusterFault fault)
+    {
+        return (fault.Title, InjectAsync);
+
+        async Task<int[]> InjectAsync()
+        {
+            var outcome = await fault.RunAsync(site, Hang.Limit);
+            Assert.Equal(outcome.Healthy, outcome.Running);
+            Console.WriteLine($"    served again after {Assert.NotNull(outcome.Duration).TotalSeconds:0.0} s");
+            return outcome.Healthy;
         }
     }
 

@@ -6,7 +6,11 @@ namespace Akka.Zab.Nemesis.SeedNodes;
 internal sealed record Expected(int[] Survivors, int? Disturbances = null);
 
 /// <summary>The faults of an <see cref="ApplicationSite"/>.</summary>
-internal sealed class SampleFaults(ApplicationSite site, Random random, TimeSpan stableAfter)
+/// <param name="site">The site.</param>
+/// <param name="random">Chooses hosts and times.</param>
+/// <param name="stableAfter">The unit of those times.</param>
+/// <param name="isEvicting">True if the ensemble decides who is downed, and so keeps the nodes that reach it.</param>
+internal sealed class SampleFaults(ApplicationSite site, Random random, TimeSpan stableAfter, bool isEvicting)
 {
     /// <summary>A short round has only the first.</summary>
     public Func<Task<Expected>>[] All =>
@@ -74,9 +78,10 @@ internal sealed class SampleFaults(ApplicationSite site, Random random, TimeSpan
 
     private async Task<Expected> NodeLosesItsRouteAsync()
     {
-        site.Cut(Shuffled(site.Nodes)[..1], site.Servers);
+        var nodes = Shuffled(site.Nodes);
+        site.Cut(nodes[..1], site.Servers);
         await WaitAsync(4, 6);
-        return new(site.Nodes, Disturbances: 1);
+        return new(isEvicting ? nodes[1..] : nodes, Disturbances: 1);
     }
 
     private async Task<Expected> AllNodesPauseAsync()
@@ -105,7 +110,8 @@ internal sealed class SampleFaults(ApplicationSite site, Random random, TimeSpan
     {
         var nodes = Shuffled(site.Nodes);
         await ReplaceAsync(nodes[0], () => site.Cut(nodes[1..], [nodes[0], .. site.Servers]));
-        return new(nodes[1..]);
+        // The new node evicts the others, unless the servers down them first.
+        return new(isEvicting ? [] : nodes[1..]);
     }
 
     private async Task<Expected> PausedNodesAreReplacedAsync()

@@ -27,7 +27,8 @@ internal sealed class SampleRound(SampleSite site)
             """;
         await using var site = new SampleSite(setup, settings);
         var random = new Random(setup.Seed);
-        var faults = new SampleFaults(site, random, SiteSetup.StableAfter).All[..(setup.IsShort ? 1 : ^0)];
+        var faults = new SampleFaults(site, random, SiteSetup.StableAfter, isEvicting: resolver == "keep-majority")
+            .All[..(setup.IsShort ? 1 : ^0)];
         random.Shuffle(faults);
         await new SampleRound(site).RunAsync(faults);
         LogFlood.AssertNone(site.ServerLogs);
