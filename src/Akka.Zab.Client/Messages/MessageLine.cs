@@ -6,8 +6,8 @@ using System.Text;
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Prints a message like a record, but with the content of its bytes and lists, in one line of bounded length. A
-/// fingerprint replaces whatever is left out, so that different messages print differently.
+/// Prints a message like a record, but with the content of its lists, in one line of bounded length. A fingerprint
+/// replaces whatever is left out, so that different messages print differently.
 /// </summary>
 /// <param name="type">The name of the message's type.</param>
 internal sealed class MessageLine(string type)
@@ -19,14 +19,22 @@ internal sealed class MessageLine(string type)
 
     private readonly List<string> _members = [];
 
+    /// <summary>
+    /// True to print the data of znodes, for a test's failed assertions. Only the test kit sets it, because Akka.NET
+    /// logs dead letters by default, and a log's readers are not subject to ACLs.
+    /// </summary>
+    public static bool ShowsData { get; set; }
+
     /// <summary>Adds text, a number, an enum or another record.</summary>
     public MessageLine Add(object? value, [CallerArgumentExpression(nameof(value))] string name = "") =>
         Member(name, Item(value));
 
+    /// <summary>Adds the data of a znode.</summary>
     public MessageLine Add(byte[]? value, [CallerArgumentExpression(nameof(value))] string name = "") =>
         Member(name, value switch
         {
             null => "null",
+            _ when !ShowsData => $"{value.Length} bytes {Hidden(value)}",
             { Length: <= MaxBytes } => $"[{string.Join(", ", value)}]",
             _ => $"[{string.Join(", ", value.Take(MaxBytes))}, {Rest(value.Length, SHA256.HashData(value))}]",
         });

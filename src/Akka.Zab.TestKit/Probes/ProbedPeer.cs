@@ -116,6 +116,7 @@ public sealed class ProbedPeer : IDisposable
         if (options.FindError() is { } error)
             throw new ArgumentException(error, nameof(options));
 
+        MessageLine.ShowsData = true;
         // Creating a TestProbe replaces the synchronization context, which belongs to the caller's test framework.
         var context = SynchronizationContext.Current;
         try

@@ -48,10 +48,29 @@ public class MessageValueTests
 
     [Fact]
     public void A_message_prints_as_it_is_written() => Assert.Equal(
-        """Multi { Operations = [SetData { Path = "/price", Data = [5, 200], Version = -1 }, """
+        """Multi { Operations = [SetData { Path = "/price", Data = null, Version = -1 }, """
         + """SetAcl { Path = "/a\u000a", Acl = [Acl { Permissions = All, Scheme = "world", Id = "anyone" }], """
         + "Version = 2 }] }",
-        $"{new Multi([new SetData("/price", [5, 200]), new SetAcl("/a\n", Acl.Open, 2)])}");
+        $"{new Multi([new SetData("/price", null), new SetAcl("/a\n", Acl.Open, 2)])}");
+
+    [Fact]
+    public void A_message_prints_only_the_length_and_a_fingerprint_of_its_data()
+    {
+        var secret = "hunter2"u8.ToArray();
+        var set = new SetData("/a", secret);
+
+        Assert.All<object>(
+            [
+                set, new Multi([new Create("/a", secret, Acl.Open)]), new MultiReply([new DataReply(secret, default)]),
+                new CorrelatedRequest("1", set), new FollowedState("/a", ("/a", secret)),
+                new JoinGroup("/a", "b", Actor.ActorRefs.Nobody) { Data = secret },
+            ],
+            message =>
+            {
+                AssertHides(message);
+                Assert.Matches(@"Data = 7 bytes \(hidden, #[0-9a-f]{8}\)", $"{message}");
+            });
+    }
 
     [Fact]
     public void The_kind_of_a_list_is_irrelevant()
@@ -81,7 +100,7 @@ public class MessageValueTests
     [Fact]
     public void Long_parts_are_shortened_at_every_level()
     {
-        Assert.Contains("1048576 in all", $"{Nested("x")[0]}");
+        Assert.Contains("1048576 bytes", $"{Nested("x")[0]}");
         Assert.Contains("100000 in all", $"{new PathsReply([.. Enumerable.Repeat("/a", 100_000)])}");
         Assert.All(Nested("x").Zip(Nested("y")), pair =>
         {
