@@ -107,7 +107,6 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
     [Theory]
     [InlineData("b", "[{'Host':'b','Tls':2}]")]
     [InlineData("cba", "[{'Host':'c'},{'Host':'b','Tls':2},{'Host':'a','Tls':1}]")]
-    [InlineData("xb", "[{'Host':'x','Tls':1},{'Host':'b','Tls':2}]")]
     public async Task The_fields_of_an_element_follow_it_in_its_list(string hosts, string expected)
     {
         await using var mail = await StartAsync(Routes);
@@ -129,6 +128,44 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
         await Clients[0].SetDataAsync("/c", Bytes("{'Routes':[{'Host':'a'},{'Host':'b','Tls':2}]}"));
         await mail.UpdateAsync(_ => RoutesTo("bx"));
         await AssertStoredAsync("{'Routes':[{'Host':'b','Tls':2},{'Host':'x'}]}");
+    }
+
+    [Theory]
+    [InlineData("[{'Host':'a','Tls':1},{'Host':'b','Tls':2}]", "xb")]
+    [InlineData("[{'Host':'a','Tls':1},{'Host':'b','Tls':2}]", "xy")]
+    [InlineData("[{'Host':'a','Port':1,'Tls':1},{'Host':'a','Port':2}]", "aa")]
+    [InlineData("[{'Host':'a','Port':1,'Tls':1},{'Host':'a'}]", "aa")]
+    [InlineData("[{'Host':'a','Tls':1},{'Host':'a'}]", "a")]
+    public async Task An_element_inherits_no_fields_of_another(string routes, string hosts)
+    {
+        await using var mail = await StartAsync($"{{'Routes':{routes}}}");
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => mail.UpdateAsync(_ => RoutesTo(hosts)));
+
+        await AssertStoredAsync($"{{'Routes':{routes}}}");
+    }
+
+    [Fact]
+    public async Task Changed_elements_keep_their_fields_by_their_first_property()
+    {
+        await using var mail = await StartAsync(
+            "{'Routes':[{'Host':'a','Port':1,'Tls':1},{'Host':'b','Port':2,'Tls':2}]}");
+
+        await mail.UpdateAsync(_ => RoutesTo("ba"));
+
+        await AssertStoredAsync("{'Routes':[{'Host':'b','Tls':2},{'Host':'a','Tls':1}]}");
+    }
+
+    [Fact]
+    public async Task A_name_identifies_an_element_before_its_first_property()
+    {
+        await using var mail = await StartAsync("{'Users':[{'Role':'dev','Name':'bob','Admin':true}]}");
+
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => mail.UpdateAsync(_ => new Mail { Users = [new User("dev", "eve")] }));
+        await mail.UpdateAsync(_ => new Mail { Users = [new User("ops", "bob")] });
+
+        await AssertStoredAsync("{'Users':[{'Role':'ops','Name':'bob','Admin':true}]}");
     }
 
     private static Mail RoutesTo(string hosts) => new() { Routes = [.. hosts.Select(host => new Route($"{host}"))] };
@@ -154,6 +191,8 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
 
         public List<Route>? Routes { get; init; }
 
+        public List<User>? Users { get; init; }
+
         public Dictionary<string, Route>? Domains { get; init; }
 
         public Store? Store { get; init; }
@@ -161,7 +200,9 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
         public Window? Window { get; init; }
     }
 
-    internal sealed record Route(string? Host);
+    internal sealed record Route(string? Host, int Port = 0);
+
+    internal sealed record User(string Role, string Name);
 
     internal readonly record struct Window(int Hours);
 

@@ -104,15 +104,16 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// <remarks>
     /// <para>
     /// Fields that <typeparamref name="T"/> lacks are kept at every depth, unless their object is removed, gets another
-    /// derived type, or has a converter or extension data. In a list, they follow an unchanged element to its new
-    /// index, and stay with a changed one at its index. To delete such a field, write the znode.
+    /// derived type, or has a converter or extension data. In a list, they follow their element to its new index. A
+    /// changed element is recognised by its key, which must be unique in the list: its property <c>Id</c>, <c>Key</c>
+    /// or <c>Name</c>, or else its first property. To delete such a field, write the znode.
     /// </para>
     /// <para>One session's updates take turns, as in <see cref="ZabValue.UpdateAsync"/>.</para>
     /// </remarks>
     /// <exception cref="JsonException">The stored document is invalid.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The update changes an element with such fields and also moves it or changes the length of its list, or replaces
-    /// it in that way. Nothing was written; make those changes in separate updates.
+    /// It is unclear which element of a list such fields belong to, as after a change of its key, or if one update
+    /// both removes it and adds another. Nothing was written.
     /// </exception>
     /// <exception cref="ConnectionLossException">
     /// The connection was lost and others have since changed the settings, so the outcome is unknown. Read them to
