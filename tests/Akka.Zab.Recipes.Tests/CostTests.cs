@@ -70,6 +70,23 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
     }
 
     [Fact]
+    public async Task Workers_of_one_client_list_a_long_queue_once()
+    {
+        var other = await CreateReadyItemAsync();
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => new ZabQueue(other, "/q").EnqueueAsync([])));
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        // The clock stands still, so the idle index is kept.
+        var options = DenyOpenServer.Options with { Time = new FakeTimeProvider(), SessionTimeout = Patience };
+        await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, options);
+
+        for (var round = 0; round < 5; round++)
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => new ZabQueue(zab, "/q").TakeAsync(Patient)));
+
+        // Each listing of the items or the claims follows one watch.
+        Assert.Equal(2, relay.AddedWatches);
+    }
+
+    [Fact]
     public async Task A_take_reads_its_item_without_waiting_for_the_reply_to_its_claim()
     {
         var other = await CreateReadyItemAsync();
