@@ -9,6 +9,8 @@ public sealed class ScheduledJobTests(Ensembles ensembles) : IClassFixture<Ensem
     private readonly Channel<(JobRun Run, TaskCompletionSource End)> _runs =
         Channel.CreateUnbounded<(JobRun, TaskCompletionSource)>();
 
+    private CancellationToken _token;
+
     public static TheoryData<Via> All => Ensembles.All;
 
     [Theory, MemberData(nameof(All))]
@@ -32,15 +34,31 @@ public sealed class ScheduledJobTests(Ensembles ensembles) : IClassFixture<Ensem
         Assert.True((await NextAsync()).Run.ScheduledAt > first.ScheduledAt);
     }
 
+    [Fact]
+    public async Task A_run_that_returns_after_its_cancellation_is_repeated()
+    {
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, await ensembles.RootAsync(Via.Wire));
+        using var stop = new CancellationTokenSource();
+        Job("a").RunAsync(zab, stop.Token).Forget();
+        var (first, end) = await NextAsync();
+
+        await stop.CancelAsync();
+        await OneServer.UntilAsync(() => _token.IsCancellationRequested);
+        end.SetResult();
+        Job("b").RunAsync(zab, default).Forget();
+
+        var (again, _) = await NextAsync();
+        Assert.Equal((first.ScheduledAt, 2), (again.ScheduledAt, again.Attempt));
+    }
+
     [Theory, MemberData(nameof(All))]
-    public async Task A_run_that_finishes_without_a_session_is_recorded_in_the_next(Via via)
+    public async Task An_outcome_that_its_session_could_not_store_is_recorded_in_the_next(Via via)
     {
         var root = await ensembles.RootAsync(via);
-        var job = Job("a");
         var lost = await ensembles.ConnectAsync(via, root);
+        var job = Job("a", ended: (_, _) => Close(lost));
         var working = job.RunAsync(lost, default);
         var (first, end) = await NextAsync();
-        await lost.DisposeAsync();
         end.SetResult();
         await Assert.ThrowsAsync<SessionExpiredException>(() => working.WaitAsync(Hang.Limit));
 
@@ -59,17 +77,21 @@ public sealed class ScheduledJobTests(Ensembles ensembles) : IClassFixture<Ensem
         Assert.Equal(0, (await zab.GetDataAsync("/job/last-run")).Stat.Version);
     }
 
+    private static void Close(ZabClient zab) => zab.DisposeAsync().AsTask().Wait();
+
     private Task<(JobRun Run, TaskCompletionSource End)> NextAsync() =>
         _runs.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit);
 
-    private ScheduledJob Job(string worker) => new(
+    private ScheduledJob Job(string worker, Action<JobRun, Exception?>? ended = null) => new(
         "/job", worker,
         new(static after => DateTimeOffset.FromUnixTimeMilliseconds(after.ToUnixTimeMilliseconds() + 1)),
-        (run, _) =>
+        (run, token) =>
         {
+            _token = token;
             var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _runs.Writer.TryWrite((run, end));
             return end.Task;
         },
-        TimeProvider.System);
+        TimeProvider.System)
+    { Ended = ended };
 }

@@ -3,10 +3,9 @@ namespace Akka.Zab.Extensions;
 /// <summary>A job for <c>AddScheduledService</c>. It is created in a new scope for each run.</summary>
 public interface IScheduledService
 {
-    /// <summary>Performs one run. Returning finishes it, and so does throwing unless the token is cancelled.</summary>
+    /// <summary>Performs one run. If it returns or throws after the token was cancelled, it is repeated.</summary>
     /// <param name="run">The scheduled time and the fencing token.</param>
     /// <param name="cancellationToken">Cancelled when the host stops or this process loses the job.</param>
-    /// <exception cref="OperationCanceledException">The run was cancelled, and must be repeated.</exception>
     Task RunAsync(ScheduledRun run, CancellationToken cancellationToken);
 }
 

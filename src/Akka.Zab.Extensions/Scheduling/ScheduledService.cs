@@ -43,7 +43,14 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
         LogStarted(Log, Work.Path, run.ScheduledAt, run.Attempt);
         var scheduledAt = TimeZoneInfo.ConvertTime(run.ScheduledAt, _timeZone);
         var attempt = new ScheduledRun(scheduledAt, run.FencingToken, run.Attempt);
-        return RunWorkAsync(scope => scope.GetRequiredService<T>().RunAsync(attempt, stop), stop);
+        return RunWorkAsync(RunJobAsync, stop);
+
+        async Task RunJobAsync(IServiceProvider scope)
+        {
+            await scope.GetRequiredService<T>().RunAsync(attempt, stop).ConfigureAwait(false);
+            // The run will be repeated, so the metrics must not count it as a success.
+            stop.ThrowIfCancellationRequested();
+        }
     }
 
     private IDisposable OnOverdue(JobRun run)

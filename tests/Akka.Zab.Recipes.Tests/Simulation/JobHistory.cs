@@ -39,8 +39,11 @@ internal sealed class JobHistory
         }
         var work = Task.Delay(TimeSpan.FromMilliseconds(_stage.Chance.Next(1, 1_500)), process, stop);
         _last = new Attempt(run, process, work);
-        return work;
+        return run.ScheduledAt.Second % 2 == 0 ? work : ReturnIfCancelledAsync(work);
     }
+
+    private static async Task ReturnIfCancelledAsync(Task work) =>
+        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private void NoteAbandoned()
     {

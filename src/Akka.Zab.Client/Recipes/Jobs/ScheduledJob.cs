@@ -156,7 +156,8 @@ internal sealed class ScheduledJob(
         try
         {
             await work(run, stop).ConfigureAwait(false);
-            return (RunState.Succeeded, null);
+            // Most loops simply return when their token is cancelled.
+            return (stop.IsCancellationRequested ? RunState.Interrupted : RunState.Succeeded, null);
         }
         catch (Exception e)
         {
