@@ -22,6 +22,7 @@ public class DoubleBarrierTests : ClientTestKit
             [Inside + _mine, Inside + Other],
             operations.Take(2).Select(operation => Assert.IsType<SetData>(operation).Path));
         Assert.Equal("/d/ready", Assert.IsType<Create>(operations[2]).Path);
+        Assert.Equal("/d/ready/party-b", Assert.IsType<Create>(operations[4]).Path);
         Answer([request], Refused(ZabError.NoNode));
 
         // The other one has withdrawn.
@@ -101,7 +102,7 @@ public class DoubleBarrierTests : ClientTestKit
         Join();
         Look(isOpen: false, first, _mine);
         var opening = Receive(1);
-        Assert.Equal(3, Assert.IsType<Multi>(opening[0].Operation).Operations.Count);
+        Assert.Equal(5, Assert.IsType<Multi>(opening[0].Operation).Operations.Count);
         Answer(opening, new MultiReply([]));
         Look(isOpen: true);
         await other;

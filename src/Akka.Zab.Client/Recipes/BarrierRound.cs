@@ -1,12 +1,17 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>One party's way through a <see cref="ZabDoubleBarrier"/>, which ends with its session.</summary>
+/// <remarks>
+/// The znode <c>ready</c> opens the barrier. It has a persistent child for each party that was counted and has not
+/// left, which tells a party that returns after an expiry from one of a later computation.
+/// </remarks>
 internal sealed class BarrierRound(ZabClient zab, string path, int parties)
 {
     private readonly WaitingLine _inside = new(zab.Persistent, path + "/inside", WaitNode.ParseOwn);
     private readonly string _ready = path + "/ready";
     private WaitNode? _mine;
     private IDisposable? _use;
+    private long _openedAt;
     private volatile bool _hasPassed;
 
     /// <summary>True once the party has a znode, which it can leave.</summary>
@@ -20,10 +25,16 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
         using var ready = zab.Hub.Listen(_ready);
         var entrance = new WaitingLine(zab, _inside.Path, WaitNode.ParseOwn);
         // Not cancelled: a node that nobody waits for would be counted all the same.
-        var mine = _mine = (await entrance.JoinAsync(kind, "", [], default).ConfigureAwait(false)).WaitNode;
+        var joined = await entrance.JoinAsync(kind, "", [], default).ConfigureAwait(false);
+        var mine = _mine = joined.WaitNode;
         try
         {
             await WaitUntilOpenAsync(mine, ready, cancellation).ConfigureAwait(false);
+            if (joined.Zxid > _openedAt && !await MayJoinLateAsync(mine).ConfigureAwait(false))
+            {
+                throw new InvalidOperationException(
+                    $"The computation at {path} has ended. Use a new path for the next one, or delete this path.");
+            }
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -38,7 +49,7 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
     {
         var mine = _mine!;
         using var use = _use;
-        var leaving = _inside.LeaveAsync(mine);
+        var leaving = FinishAsync(mine);
         leaving.Forget();
         await leaving.WaitAsync(cancellation).ConfigureAwait(false);
         while (true)
@@ -51,6 +62,40 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
             await _inside.WatchAsync(other, new Deadline(cancellation)).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Deletes the party's record before its node, so that none is left when the others return.</summary>
+    private async Task FinishAsync(WaitNode mine)
+    {
+        try
+        {
+            await new SessionSource(zab.Persistent).RetryAsync(
+                client => client.DeleteAsync(RecordOf(mine.Kind)), new RetryPolicy(RetryScope.Transient), default)
+                .ConfigureAwait(false);
+        }
+        catch (NoNodeException)
+        {
+            // The party was not counted, or an earlier attempt has deleted the record.
+        }
+        finally
+        {
+            await _inside.LeaveAsync(mine).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>True if a party that came after the opening has not left before, or a counted one still works.</summary>
+    private async Task<bool> MayJoinLateAsync(WaitNode mine)
+    {
+        if (await zab.Persistent.ExistsAsync(RecordOf(mine.Kind)).ConfigureAwait(false) is not null) return true;
+        foreach (var node in await _inside.ReadAsync(default).ConfigureAwait(false))
+        {
+            if (await zab.Persistent.ExistsAsync(_inside.PathOf(node)).ConfigureAwait(false) is { } oldest)
+                return oldest.CreatedZxid < _openedAt;
+        }
+        return false;
+    }
+
+    // The prefix makes a valid name of any kind.
+    private string RecordOf(string kind) => $"{_ready}/party-{kind}";
 
     private async Task WaitUntilOpenAsync(WaitNode mine, WatchListener ready, CancellationToken cancellation)
     {
@@ -80,6 +125,7 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
     {
         var open = await zab.Persistent.CallAsync(new Exists(_ready, Watch: true), cancellation).ConfigureAwait(false);
         if (open is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(_ready);
+        _openedAt = (open as StatReply)?.Stat.CreatedZxid ?? 0;
         return open is StatReply;
     }
 
@@ -87,7 +133,8 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
     private async Task<bool> TryOpenAsync(CancellationToken cancellation)
     {
         var line = await _inside.ReadAsync(cancellation).ConfigureAwait(false);
-        if (line.DistinctBy(static node => node.Kind).Count() < parties) return false;
+        string[] kinds = [.. line.Select(static node => node.Kind).Distinct()];
+        if (kinds.Length < parties) return false;
         try
         {
             // All in one: so all of them are there at that moment, and their nodes' versions say that they are counted.
@@ -95,6 +142,7 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
                 [
                     .. line.Select(node => new SetData(_inside.PathOf(node), [])),
                     new Create(_ready, [], zab.DefaultAcl, CreateMode.Persistent),
+                    .. kinds.Select(kind => new Create(RecordOf(kind), [], zab.DefaultAcl, CreateMode.Persistent)),
                 ], cancellation).ConfigureAwait(false);
         }
         catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.NodeExists or ZabError.ConnectionLoss)

@@ -64,8 +64,13 @@ public sealed class ZabDoubleBarrier
     /// Withdraws this party. If all parties had already entered, the call returns normally. While disconnected that
     /// cannot be determined, so the call waits for a reconnect or the end of the session.
     /// </param>
-    /// <remarks>Continues after a connection loss.</remarks>
-    /// <exception cref="InvalidOperationException">This object is entering or has entered.</exception>
+    /// <remarks>
+    /// Continues after a connection loss. Once the barrier has opened, a party passes while a counted one still works.
+    /// Later, only a party passes that was counted and has not left: the same object, or one with its name.
+    /// </remarks>
+    /// <exception cref="InvalidOperationException">
+    /// This object is entering or has entered, or the computation at this path has ended.
+    /// </exception>
     /// <exception cref="NoNodeException">The party's znode was deleted while it waited; it is not counted.</exception>
     /// <exception cref="OperationCanceledException">The party has withdrawn, and is not counted.</exception>
     /// <exception cref="SessionExpiredException">
