@@ -8,8 +8,9 @@ namespace Akka.Zab.Client;
 public sealed partial class ZabClient
 {
     /// <summary>
-    /// Sets a persistent watch, which lasts until it is removed or the session ends. Changes made while the client is
-    /// disconnected are not reported; use <c>WatchSubtreeAsync</c> if you need them.
+    /// Sets a persistent watch, which lasts until it is removed or the session ends. After a reconnect, the server
+    /// replays what the watch has missed, within the limits of <see cref="ResumeWatchAsync"/>. If it cannot,
+    /// <see cref="ReadWatchEventsAsync"/> throws, and subscribers receive <see cref="Actors.WatchEventsMissed"/>.
     /// </summary>
     /// <param name="path">The znode's absolute path; it need not exist.</param>
     /// <param name="mode">What the watch covers.</param>
@@ -20,7 +21,7 @@ public sealed partial class ZabClient
         Ask<DoneReply>(new AddWatch(path, mode), path, cancellation);
 
     /// <summary>
-    /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after a disconnect or
+    /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after an expiry or
     /// when another process takes over. The events are delivered like those of other watches. Servers retain the latest
     /// 16,384 transactions, but at most 16 MiB of them, or 1/64 of <c>akka.zab.memory.available</c> if that is less. A
     /// server has none from before the snapshot that it last loaded.
@@ -87,8 +88,9 @@ public sealed partial class ZabClient
     /// <param name="cancellation">Ends the stream.</param>
     /// <exception cref="OperationCanceledException">The stream was cancelled.</exception>
     /// <exception cref="ZabException">
-    /// <see cref="ZabError.ChangesForgotten"/>: this is the client's first reader, and events were dropped. While an
-    /// actor is subscribed, a client that never had a reader keeps only the last 100,000. The next reader gets those.
+    /// <see cref="ZabError.ChangesForgotten"/>: events may be missing, so read the znodes again. The next reader gets
+    /// the later events. Either a persistent watch could not be resumed after a reconnect, as always on Apache
+    /// ZooKeeper. Or this is the first reader of a client with a subscribed actor, which keeps only the last 100,000.
     /// </exception>
     public async IAsyncEnumerable<WatchEvent> ReadWatchEventsAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)

@@ -29,6 +29,10 @@ internal sealed class ClientWatches
     /// <summary>The watched paths, once for each of their watches.</summary>
     public IEnumerable<string> Paths => All().Select(static watch => watch.Path);
 
+    public IEnumerable<(string Path, AddWatchMode Mode)> Persistent =>
+        _persistent.Select(static path => (path, AddWatchMode.Persistent))
+            .Concat(_recursive.Select(static path => (path, AddWatchMode.PersistentRecursive)));
+
     public bool Has(string path, WatchType type) => type switch
     {
         WatchType.Data => _data.Contains(path) || _exist.Contains(path),

@@ -25,12 +25,12 @@ internal sealed class ConnectionSetup(params IEnumerable<AddAuth> credentials)
     public void Attached(long lastZxid) => _watchesSince ??= lastZxid;
 
     /// <summary>The first requests of a connection. Credentials come first, because they decide what the watches report.</summary>
-    public List<Request> Requests(long lastZxid)
+    public List<Request> Requests(long lastZxid, IEnumerable<ResumeWatch> resumed)
     {
         var setWatches = _watches.ToRequests(_watchesSince ?? lastZxid);
         _watchPartsInFlight = setWatches.Count;
         if (setWatches.Count == 0) Restored();
-        return [.. _credentials, .. setWatches];
+        return [.. _credentials, .. resumed, .. setWatches];
     }
 
     /// <summary>

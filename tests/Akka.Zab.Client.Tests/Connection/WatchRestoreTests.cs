@@ -44,7 +44,9 @@ public sealed class WatchRestoreTests
     {
         for (var i = 0; i < times; i++)
         {
-            var restore = _servers.Accept().Sent[0];
+            var sent = _servers.Accept().Sent;
+            _servers.Answer(sent[0], DoneReply.Instance);
+            var restore = sent[1];
             Assert.IsType<SetWatches>(restore.Operation);
             if (isAnswered) _servers.Answer(restore, new ErrorReply(ZabError.ThrottledOp));
             else _servers.Disconnect();

@@ -91,11 +91,13 @@ public sealed class WriteRecoveryTests
         _servers.Disconnect();
 
         var next = Accept();
-        _servers.Answer(next.Sent[0], Done);
-        _servers.Answer(next.Sent[1], Done);
+        foreach (var request in next.Sent[..3]) _servers.Answer(request, Done);
         Answer(next, ResultPage.None);
         Assert.Equal(
-            [typeof(AddAuth), typeof(SetWatches), typeof(GetResults), typeof(AddAuth), typeof(Delete)],
+            [
+                typeof(AddAuth), typeof(ResumeWatch), typeof(SetWatches), typeof(GetResults), typeof(AddAuth),
+                typeof(Delete),
+            ],
             Sent(next).Select(static request => request.GetType()));
     }
 
