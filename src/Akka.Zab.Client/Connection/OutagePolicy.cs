@@ -16,6 +16,7 @@ internal sealed class OutagePolicy
     private const string AnyPath = "";
 
     private readonly ConcurrentDictionary<string, Task> _cleanups = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Task, bool> _handOvers = new();
     private volatile TaskCompletionSource<ErrorReply> _overdue = NewSignal();
     private volatile CancellationTokenSource _callFailed = new();
     private volatile bool _hasSuccessor;
@@ -32,6 +33,16 @@ internal sealed class OutagePolicy
 
     /// <summary>Returns that session to the first caller; otherwise null.</summary>
     public GivenUpSession? TakeGivenUp() => Interlocked.Exchange(ref _givenUp, null);
+
+    /// <summary>Completes when no recipe has a znode to move from the given-up session to the next.</summary>
+    public Task HandedOver => Task.WhenAll(_handOvers.Keys);
+
+    /// <summary>Delays <see cref="HandedOver"/> until a task has completed.</summary>
+    public void ExpectHandOver(Task handOver)
+    {
+        _handOvers[handOver] = true;
+        handOver.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => _handOvers.TryRemove(handOver, out _));
+    }
 
     /// <summary>Records that the client's owner opens another session after this one, so it is never kept.</summary>
     public void ExpectSuccessor() => _hasSuccessor = true;
