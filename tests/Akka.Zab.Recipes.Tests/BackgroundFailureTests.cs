@@ -46,16 +46,47 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
     }
 
     [Fact]
-    public async Task A_configuration_that_ends_logs_the_reason()
+    public async Task A_configuration_that_may_not_read_logs_the_reason_and_recovers()
     {
         var zab = await LoggingClientAsync();
         await zab.CreateAsync("/c", []);
         await using var pool = await ZabConfiguration<Pool>.StartAsync(zab, "/c", PoolJson.Default.Pool, Patient);
 
-        await zab.MultiAsync([new Delete("/c"), new Create("/c", [], Unreadable)]);
+        await zab.MultiAsync([new Delete("/c"), new Create("/c", Bytes("""{ "Size": 2 }"""), Unreadable)]);
 
-        await Assert.ThrowsAsync<NoAuthException>(async () => await pool.ReadAsync(Patient).CountAsync());
-        await LoggedAsync("/c", "no longer updated");
+        await LoggedAsync("/c", "may be outdated");
+        await zab.SetAclAsync("/c", zab.DefaultAcl);
+        await pool.ReadAsync(Patient).FirstAsync(static now => now?.Size == 2);
+    }
+
+    [Fact]
+    public async Task A_cache_keeps_its_content_while_it_may_not_read_its_root()
+    {
+        var zab = await LoggingClientAsync();
+        await zab.CreatePathAsync("/c/a");
+        await using var cache = await ZnodeCache.StartAsync(zab, "/c", Patient);
+
+        await zab.SetAclAsync("/c", Unreadable);
+        zab.Hub.Interrupted("/c");
+
+        await LoggedAsync("/c", "may be outdated");
+        Assert.Equal(["/c", "/c/a"], cache.Current.Keys);
+    }
+
+    [Fact]
+    public async Task A_reload_drops_only_the_znode_that_has_become_unreadable_and_logs_that()
+    {
+        var zab = await LoggingClientAsync();
+        await zab.CreatePathAsync("/c/a/below");
+        await using var cache = await ZnodeCache.StartAsync(zab, "/c", Patient);
+        var (below, changes) = (cache.Current["/c/a/below"], cache.ReadChangesAsync(Patient));
+
+        await zab.SetAclAsync("/c/a", Unreadable);
+        zab.Hub.Interrupted("/c");
+
+        Assert.Equal("/c/a", Assert.Single(await changes.FirstAsync()).Path);
+        Assert.Same(below, cache.Current["/c/a/below"]);
+        await LoggedAsync("/c/a", "no longer read");
     }
 
     [Fact]
@@ -82,7 +113,7 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles) : TestsO
 
         await first.DisposeAsync();
 
-        await LoggedAsync("retries", "No certificate yet.");
+        await LoggedAsync("retrying", "No certificate yet.");
         var problem = new TaskCompletionSource<PartitionProblem>(TaskCreationOptions.RunContinuationsAsynchronously);
         new ZabPartitions(sessions, "/p", "w", 1) { OnProblem = found => problem.TrySetResult(found) }
             .RunAsync(static (_, _, _) => Task.CompletedTask, Patient).Forget();

@@ -26,41 +26,32 @@ internal sealed class WatchedService(
             _latest = first.Task;
             _latest.Forget();
         }
-        _ = FollowAsync(first);
+        FollowAsync(first).Forget();
         return first.Task;
     }
 
     private async Task FollowAsync(TaskCompletionSource<Targets> first)
     {
-        var policy = new RetryPolicy(RetryScope.Transient) { Report = report, ReportsOutages = true };
+        var policy = new FollowPolicy(FollowScope.Stream, FollowScope.Copy) { Report = report, ReportsOutages = true };
         try
         {
-            // The last instances remain the answer until the next attempt has read them.
-            await source.RetryAsync(FollowSessionAsync, policy, stop).ConfigureAwait(false);
-            first.TrySetCanceled();
-        }
-        catch (Exception e)
-        {
-            // A failure after the first read has no caller. The next lookup reads the service again.
-            if (e is OperationCanceledException) first.TrySetCanceled();
-            else if (!first.TrySetException(e) && e is not ObjectDisposedException) report(e);
-        }
-        finally
-        {
-            lock (_lock) _latest = null;
-        }
-
-        async Task FollowSessionAsync(ZabClient zab)
-        {
-            // The new session's server may be behind the previous one's. A read-only server refuses the sync.
-            if (first.Task.IsCompleted) await zab.SyncAsync(stop).ConfigureAwait(false);
-            await foreach (var instances in watch(zab).ConfigureAwait(false))
+            await foreach (var instances in source.FollowAsync((zab, _) => watch(zab), policy, stop)
+                .ConfigureAwait(false))
             {
-                policy.Reset();
                 var targets = new Targets(instances);
                 lock (_lock) _latest = Task.FromResult(targets);
                 first.TrySetResult(targets);
             }
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            first.TrySetException(e);
+        }
+        finally
+        {
+            // The next lookup starts again.
+            lock (_lock) _latest = null;
+            first.TrySetCanceled();
         }
     }
 }

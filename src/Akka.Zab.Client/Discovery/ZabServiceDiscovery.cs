@@ -34,7 +34,7 @@ namespace Akka.Zab.Client.Discovery;
 /// <para>
 /// The first lookup of a service reads it and sets watches. Later lookups are answered from that cache, also while the
 /// servers are unreachable for longer than the session timeout. An unknown service yields an empty result. A lookup
-/// that times out fails with <see cref="TimeoutException"/>; one that the servers reject, with
+/// that times out fails with <see cref="TimeoutException"/>; a first one that the servers reject, with
 /// <see cref="ZabException"/>. Leases and discovery that use the same servers share one session, which is closed with
 /// the actor system.
 /// </para>

@@ -8,27 +8,16 @@ namespace Akka.Zab.Client.Leadership;
 internal sealed class LeaderFeed(ZabSessions sessions, string path, ILoggingAdapter log)
 {
     /// <summary>Runs until it is cancelled or the sessions are disposed.</summary>
-    public Task RunAsync(IActorRef proxy, CancellationToken cancellationToken)
+    public async Task RunAsync(IActorRef proxy, CancellationToken cancellationToken)
     {
-        var policy = new RetryPolicy(RetryScope.All)
+        var policy = new FollowPolicy(FollowScope.Copy, FollowScope.Copy)
         {
-            IsFatal = static failure => failure is ObjectDisposedException,
             Observe = failure => proxy.Tell(new SingletonProxy.ReadFailed(failure), ActorRefs.NoSender),
             Report = failure => log.Warning("Could not read the election {0}; retrying: {1}", path, failure.Message),
             ReportsOutages = true,
         };
-        return new SessionSource(sessions).RepeatAsync(WatchAsync, policy, cancellationToken);
-
-        async Task WatchAsync(ZabClient zab, CancellationToken stop)
-        {
-            // The new session's server may be behind the previous one's.
-            await zab.SyncAsync(stop).ConfigureAwait(false);
-            var leaders = new ElectionQueue(zab.Persistent, path).WatchLeaderAsync(stop);
-            await foreach (var leader in leaders.ConfigureAwait(false))
-            {
-                policy.Reset();
-                proxy.Tell(new SingletonProxy.Elected(leader), ActorRefs.NoSender);
-            }
-        }
+        var leaders = new SessionSource(sessions).FollowAsync(ElectionQueue.Leaders(path), policy, cancellationToken);
+        await foreach (var leader in leaders.ConfigureAwait(false))
+            proxy.Tell(new SingletonProxy.Elected(leader), ActorRefs.NoSender);
     }
 }

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// The <see cref="WatchStreams"/> across sessions. After its first item, a stream waits through outages and expiries, and
-/// then reports what has changed meanwhile.
+/// The <see cref="WatchStreams"/> across sessions. After its first item, a stream waits through outages,
+/// expiries and watches that a full server refuses, and then reports what has changed meanwhile.
 /// </summary>
 public static class SessionStreams
 {
@@ -40,6 +40,7 @@ public static class SessionStreams
     /// <param name="path">The root of the subtree, which need not exist. All of it is kept in memory.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <exception cref="OperationTimeoutException">No session could be opened for the first item.</exception>
+    /// <exception cref="NoAuthException">The ACLs no longer allow the client to read the root.</exception>
     /// <exception cref="ObjectDisposedException">The sessions have been disposed.</exception>
     public static IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this ZabSessions sessions, string path, CancellationToken cancellationToken = default) =>
@@ -64,15 +65,15 @@ public static class SessionStreams
     }
 
     internal static IAsyncEnumerable<ZnodeState> WatchDataAsync(
-        this SessionSource source, string path, CancellationToken cancellationToken) =>
+        this SessionSource source, string path, CancellationToken cancellationToken, FollowPolicy? policy = null) =>
         source.WatchDistinctAsync(
             (zab, token) => zab.WatchDataAsync(path, token),
-            static state => (state.Stat?.CreatedZxid, state.Stat?.ModifiedZxid), cancellationToken);
+            static state => (state.Stat?.CreatedZxid, state.Stat?.ModifiedZxid), cancellationToken, policy);
 
     internal static async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this SessionSource source, string path, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var cache = await ZnodeCache.LoadAsync(source, path, cancellationToken).ConfigureAwait(false);
+        var cache = await ZnodeCache.LoadAsync(source, path, cancellationToken, FollowPolicy.Stream).ConfigureAwait(false);
         await using var _ = cache.ConfigureAwait(false);
         var first = cache.State;
         yield return first.ChangesSince(SubtreeState.Empty);

@@ -17,7 +17,7 @@ internal sealed class SubtreeReader(ZabClient zab, SubtreeEvents events, Cancell
     public bool CanPin { get; private set; } = true;
 
     /// <summary>The path whose refused read throws; other unreadable znodes count as missing.</summary>
-    public string? RequiredPath { get; init; }
+    public string? RequiredPath { get; set; }
 
     /// <summary>Reads znodes into a draft. Returns early if the events have a gap.</summary>
     /// <param name="paths">The znodes.</param>
@@ -115,7 +115,7 @@ internal sealed class SubtreeReader(ZabClient zab, SubtreeEvents events, Cancell
             var znode = result is DataReply { Data: var data, Stat: var stat }
                 ? new CachedZnode(data, stat.CreatedZxid, stat.ModifiedZxid, stat.Version)
                 : null;
-            draft.Add(path, znode, position);
+            draft.Add(path, znode, position, isUnreadable: result is ErrorReply { Error: ZabError.NoAuth });
             answered++;
             bytes += PinnedRead.SizeOf(result);
             if (children is not null && results[next++] is ChildrenReply { Names: var names })

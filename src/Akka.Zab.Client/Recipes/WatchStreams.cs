@@ -15,6 +15,10 @@ public sealed record ZnodeState(byte[]? Data, Stat? Stat)
 /// Watches as asynchronous streams. They survive reconnects, never repeat a state or go back in time, and always reach
 /// the latest state. If states change faster than they are read, intermediate ones are skipped.
 /// </summary>
+/// <remarks>
+/// Servers do not report a change while an ACL denies reading the znode. So streams, caches and configurations also
+/// read their state again every 10 s, or less often if a session follows more than 50 znodes or kilobytes.
+/// </remarks>
 public static class WatchStreams
 {
     /// <summary>Yields a znode's current state, then a new one whenever it is created, set or deleted.</summary>
@@ -23,16 +27,23 @@ public static class WatchStreams
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
-    public static async IAsyncEnumerable<ZnodeState> WatchDataAsync(
-        this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
+    public static IAsyncEnumerable<ZnodeState> WatchDataAsync(
+        this ZabClient zab, string path, CancellationToken cancellation = default) =>
+        zab.WatchDataAsync(path, rechecks: true, cancellation);
+
+    /// <summary>Yields the states of a znode. A recipe's own znode needs no <see cref="Recheck"/>.</summary>
+    internal static async IAsyncEnumerable<ZnodeState> WatchDataAsync(
+        this ZabClient zab, string path, bool rechecks, [EnumeratorCancellation] CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(zab);
         using var listener = zab.Hub.Listen(path);
+        using var recheck = rechecks ? new Recheck(zab, listener.Wake) : null;
         (bool Told, (long, long)? Version) last = default;
         while (true)
         {
             var data = await zab.ReadWatchedAsync<DataReply>(new GetData(path, Watch: true), cancellation)
                 .ConfigureAwait(false);
+            recheck?.Schedule(data?.Data?.Length ?? 0);
             var state = new ZnodeState(data?.Data, data?.Stat);
             (long, long)? version = state.Stat is { } stat ? (stat.CreatedZxid, stat.ModifiedZxid) : null;
             if (!last.Told || last.Version != version)
@@ -55,11 +66,13 @@ public static class WatchStreams
     {
         ArgumentNullException.ThrowIfNull(zab);
         using var listener = zab.Hub.Listen(path);
+        using var recheck = new Recheck(zab, listener.Wake);
         (bool Told, (long, long)? Version) last = default;
         while (true)
         {
             var children = await zab.ReadWatchedAsync<ChildrenReply>(new GetChildren(path, Watch: true), cancellation)
                 .ConfigureAwait(false);
+            recheck.Schedule(children?.Names.Sum(static name => name.Length) ?? 0);
             (long, long)? version = children is null ? null : (children.Stat.CreatedZxid, children.Stat.ChildrenZxid);
             if (!last.Told || last.Version != version)
             {
@@ -79,6 +92,7 @@ public static class WatchStreams
     /// <param name="path">The root of the subtree, which need not exist. All of it is kept in memory.</param>
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs no longer allow this client to read the root.</exception>
     public static async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
     {

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Shared settings: a JSON document in a znode, of which each client keeps an up-to-date copy. The copy survives
-/// reconnects, and an invalid document leaves it unchanged.
+/// Shared settings: a JSON document in a znode, of which each client keeps an up-to-date copy. An invalid
+/// document leaves the copy unchanged. So does a failure to read it, which is logged and retried.
 /// </summary>
 /// <remarks>Names of properties are read in any case, as <c>IConfiguration</c> does. Of two, the last counts.</remarks>
 /// <typeparam name="T">
@@ -91,7 +91,6 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">This object was started with one client, whose session has ended.</exception>
     /// <exception cref="ObjectDisposedException">This object was started with sessions, which have been disposed.</exception>
-    /// <exception cref="NoAuthException">The ACLs no longer allow this client to read the znode.</exception>
     public IAsyncEnumerable<T?> ReadAsync(CancellationToken cancellation = default) => _settings.ReadAsync(cancellation);
 
     /// <summary>Updates the settings atomically, retrying on conflicts. Creates the znode if necessary.</summary>
@@ -144,7 +143,8 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
 
     private async Task FollowAsync(CancellationToken stop)
     {
-        await foreach (var state in _source.WatchDataAsync(_path, stop).ConfigureAwait(false))
+        var states = _source.WatchDataAsync(_path, stop, FollowPolicy.CopyOf(_source, _path));
+        await foreach (var state in states.ConfigureAwait(false))
         {
             Take(state.Data);
             _settings.MarkLoaded();

@@ -177,6 +177,6 @@ public sealed class ZabElection
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public IAsyncEnumerable<Candidate?> WatchLeaderAsync(CancellationToken cancellation = default) =>
         _source.WatchDistinctAsync(
-            (zab, token) => new ElectionQueue(zab.Persistent, _path).WatchLeaderAsync(token), static leader => leader,
+            ElectionQueue.Leaders(_path), static leader => leader,
             cancellation);
 }

@@ -90,10 +90,7 @@ public sealed class ZabGroup
     /// <summary>
     /// Yields the current members, then a new list whenever a member joins, leaves or updates its data.
     /// </summary>
-    /// <remarks>
-    /// Each new session yields the members again. Servers do not report the changes of a member that this
-    /// client may not read.
-    /// </remarks>
+    /// <remarks>Each new session yields the members again.</remarks>
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
@@ -132,6 +129,11 @@ public sealed class ZabGroup
         ZabClient zab, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var children = new ChildWatch(zab.Persistent, _path);
+        using var recheck = new Recheck(zab, () =>
+        {
+            children.Invalidate();
+            children.Listener.Wake();
+        });
         var members = new SortedDictionary<string, (GroupMember Member, long ModifiedZxid)>(StringComparer.Ordinal);
         for (var isFirst = true; ; isFirst = false)
         {
@@ -147,6 +149,7 @@ public sealed class ZabGroup
                 else if (!members.TryGetValue(name, out var known) || known.ModifiedZxid != data.Stat.ModifiedZxid)
                     (members[name], hasChanged) = ((Member(name, data), data.Stat.ModifiedZxid), true);
             }
+            recheck.Schedule(members.Values.Select(static known => known.Member.Data.Length));
             if (hasChanged) yield return [.. members.Values.Select(static known => known.Member)];
             await children.Listener.NextAsync(cancellation).ConfigureAwait(false);
             // The transaction's other events arrive before this reply, so the members of a session leave together.

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
@@ -9,13 +11,15 @@ namespace Akka.Zab.Client.Recipes;
 internal sealed class SubtreeDraft(SubtreeState previous, bool isReload)
 {
     private readonly Dictionary<string, (CachedZnode? Znode, long Position)> _reads = new(StringComparer.Ordinal);
+    private ImmutableHashSet<string> _unreadable = isReload ? [] : previous.Unreadable;
 
     /// <summary>The position of the latest read.</summary>
     public long Position { get; private set; }
 
     /// <summary>Records a read; the znode is null if it is missing or unreadable.</summary>
-    public void Add(string path, CachedZnode? znode, long position)
+    public void Add(string path, CachedZnode? znode, long position, bool isUnreadable)
     {
+        _unreadable = isUnreadable ? _unreadable.Add(path) : _unreadable.Remove(path);
         _reads[path] = (znode, position);
         Position = Math.Max(Position, position);
     }
@@ -39,6 +43,11 @@ internal sealed class SubtreeDraft(SubtreeState previous, bool isReload)
         events.Where(static one => one.Event.Zxid > 0).GroupBy(static one => one.Event.Zxid, Shows)
             .Any(static shown => shown.Contains(true) && shown.Contains(false));
 
+    /// <summary>The known paths that a reload may have missed, because an ancestor could not be listed.</summary>
+    public string[] Unlisted() => _unreadable.IsEmpty
+        ? []
+        : [.. previous.Znodes.Keys.Concat(previous.Unreadable).Where(path => !_reads.ContainsKey(path))];
+
     /// <summary>All known paths if one request can read them; otherwise none.</summary>
     public string[] AllIfSmall()
     {
@@ -50,8 +59,9 @@ internal sealed class SubtreeDraft(SubtreeState previous, bool isReload)
     public SubtreeState ToState()
     {
         var gone = isReload ? previous.Znodes.Keys.Where(path => !_reads.ContainsKey(path)) : [];
-        return previous.With(_reads.Select(static read => (read.Key, read.Value.Znode))
-            .Concat(gone.Select(static path => (path, (CachedZnode?)null))));
+        var updates = _reads.Select(static read => (read.Key, read.Value.Znode))
+            .Concat(gone.Select(static path => (path, (CachedZnode?)null)));
+        return previous.With(updates, _unreadable);
     }
 
     private bool Shows((long Position, WatchEvent Event) one) =>

@@ -17,10 +17,10 @@ internal sealed class SubtreeEvents
     /// <summary>The number of the last event.</summary>
     public long Position => Interlocked.Read(ref _position);
 
-    /// <summary>True if the connection's state has changed, so that events may be missing.</summary>
+    /// <summary>True if events may be missing, because the connection's state has changed or a recheck is due.</summary>
     public bool HasGap => _hasGap;
 
-    /// <summary>Adds an event, or null for a change of the connection's state. Runs on the session's thread.</summary>
+    /// <summary>Adds an event, on the session's thread, or null for a gap.</summary>
     public void Add(WatchEvent? fired)
     {
         // Such events come from other watches of the client, and the child has its own.

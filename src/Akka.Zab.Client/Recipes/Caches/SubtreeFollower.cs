@@ -1,12 +1,15 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>Publishes the states of a subtree for as long as one session lasts. Disposal removes its watch.</summary>
+/// <summary>Yields the states of a subtree. One object serves a follower in one session after another.</summary>
 /// <remarks>
 /// An update reads the changed znodes, takes the reply's position as its cut, and then reads the znodes that changed
 /// while the request was in flight. From a pinned tree, that is always the state at the cut. Without a pin, one of them
 /// may have changed again, which takes another attempt.
 /// </remarks>
-internal sealed class SubtreeFollower : IDisposable
+/// <param name="root">The subtree's root, which need not exist.</param>
+internal sealed class SubtreeFollower(string root)
 {
     // A small update usually needs one request, and a pin would add a second for its release.
     private const int MaxUnpinnedPaths = 4;
@@ -14,72 +17,74 @@ internal sealed class SubtreeFollower : IDisposable
     // A server without pins may never yield an exact state, so the reads are published after this many attempts.
     private const int MaxAttempts = 3, MaxAttemptsInTransaction = 12;
 
-    private readonly SubtreeEvents _events = new();
-    private readonly ZabClient _zab;
-    private readonly string _path;
-    private readonly WatchedState<SubtreeState> _states;
-    private readonly CancellationToken _stop;
-    private readonly WatchListener _listener;
+    private SubtreeState _state = SubtreeState.Empty;
 
-    public SubtreeFollower(ZabClient zab, string path, WatchedState<SubtreeState> states, CancellationToken stop)
-    {
-        (_zab, _path, _states, _stop) = (zab, path, states, stop);
-        _listener = zab.Hub.Listen(path, recursive: true, _events.Add);
-    }
-
-    /// <summary>True to fail if the root may not be read, instead of showing it as missing.</summary>
+    /// <summary>True to fail if the root may not be read. Otherwise it counts as missing, unless it was read before.</summary>
     public bool RequiresReadableRoot { get; init; }
 
-    /// <summary>Runs until it is cancelled or fails, as it does when the session ends.</summary>
-    public async Task FollowAsync()
+    /// <summary>Runs until it is cancelled or fails, as it does when the session ends. States can repeat.</summary>
+    public async IAsyncEnumerable<SubtreeState> FollowAsync(
+        ZabClient zab, [EnumeratorCancellation] CancellationToken stop)
     {
+        zab = zab.Persistent;
+        var events = new SubtreeEvents();
+        using var listener = zab.Hub.Listen(root, recursive: true, events.Add);
+        using var recheck = new Recheck(zab, () => events.Add(null));
         while (true)
         {
-            var watched = await _zab
-                .CallAsync(new AddWatch(_path, AddWatchMode.PersistentRecursive), _stop).ConfigureAwait(false);
-            if (watched is ErrorReply refused) throw refused.ToException(_path);
-            _events.Reset();
-            using var reader = new SubtreeReader(_zab, _events, _stop)
+            var watched = await zab
+                .CallAsync(new AddWatch(root, AddWatchMode.PersistentRecursive), stop).ConfigureAwait(false);
+            if (watched is ErrorReply refused) throw refused.ToException(root);
+            events.Reset();
+            using var reader = new SubtreeReader(zab, events, stop);
+            for (var isReload = true; !events.HasGap; isReload = false)
             {
-                RequiredPath = RequiresReadableRoot ? _path : null,
-            };
-            for (var isReload = true; !_events.HasGap; isReload = false)
-            {
-                await UpdateAsync(reader, isReload).ConfigureAwait(false);
-                await _events.WaitAsync(_stop).ConfigureAwait(false);
+                // An empty copy would look as if the whole subtree had been deleted.
+                reader.RequiredPath = RequiresReadableRoot || _state.Find(root) is not null ? root : null;
+                if (await ReadAsync(reader, events, isReload).ConfigureAwait(false) is not { } next) break;
+                WarnOfUnreadable(zab, next);
+                _state = next;
+                recheck.Schedule(next.Sizes);
+                yield return next;
+                await events.WaitAsync(stop).ConfigureAwait(false);
             }
         }
     }
 
-    public void Dispose() => _listener.Dispose();
-
-    /// <summary>Publishes the next state, unless the connection is lost first.</summary>
-    private async Task UpdateAsync(SubtreeReader reader, bool isReload)
+    private void WarnOfUnreadable(ZabClient zab, SubtreeState next)
     {
-        var draft = new SubtreeDraft(_states.Current, isReload);
-        var paths = isReload ? [_path] : draft.Behind(_events.Pending(), long.MaxValue);
+        if (next.Unreadable == _state.Unreadable) return;
+        if (next.Unreadable.FirstOrDefault(path => _state.Find(path) is not null) is { } lost)
+            RecipeLog.Warn(zab, $"The local copy of {root} lacks {lost}, which the client may no longer read.");
+    }
+
+    /// <summary>Returns the next state; null if the events get a gap first.</summary>
+    private async Task<SubtreeState?> ReadAsync(SubtreeReader reader, SubtreeEvents events, bool isReload)
+    {
+        var draft = new SubtreeDraft(_state, isReload);
+        var paths = isReload ? [root] : draft.Behind(events.Pending(), long.MaxValue);
         string[] contended = [];
         for (var attempt = 1; ; attempt++)
         {
             var pin = isReload || attempt > 1 || paths.Length > MaxUnpinnedPaths;
             await reader.ReadAsync(paths, draft, pin, recursive: isReload && attempt == 1).ConfigureAwait(false);
+            if (isReload && attempt == 1)
+                await reader.ReadAsync(draft.Unlisted(), draft, pin, recursive: false).ConfigureAwait(false);
             var cut = draft.Position;
-            var late = draft.Behind(_events.Pending(), cut);
+            var late = draft.Behind(events.Pending(), cut);
             await reader.ReadAsync(late, draft, pin || late.Length > MaxUnpinnedPaths, recursive: false)
                 .ConfigureAwait(false);
             reader.Unpin();
-            var events = _events.Pending();
-            if (_events.HasGap) return;
-            if (!draft.IsAhead(events, cut) || (!reader.CanPin
-                && attempt >= (draft.SplitsTransaction(events) ? MaxAttemptsInTransaction : MaxAttempts)))
+            var pending = events.Pending();
+            if (events.HasGap) return null;
+            if (!draft.IsAhead(pending, cut) || (!reader.CanPin
+                && attempt >= (draft.SplitsTransaction(pending) ? MaxAttemptsInTransaction : MaxAttempts)))
             {
-                _events.RemoveThrough(cut);
-                _states.Publish(draft.ToState());
-                _states.MarkLoaded();
-                return;
+                events.RemoveThrough(cut);
+                return draft.ToState();
             }
             // Without a pin, only the znodes in the request that sets the cut are certain to be valid at it.
-            paths = draft.Behind(events, long.MaxValue);
+            paths = draft.Behind(pending, long.MaxValue);
             if (reader.CanPin) continue;
             var rest = attempt + 1 == MaxAttempts ? draft.AllIfSmall() : [];
             paths = contended = [.. rest.Union(contended).Union(late).Union(paths)];

@@ -25,20 +25,32 @@ internal sealed class SubtreeState
     /// <summary>The number of changes that have led to this state.</summary>
     public long ChangeCount { get; }
 
-    /// <summary>Returns the next state; a null znode is removed.</summary>
-    public SubtreeState With(IEnumerable<(string Path, CachedZnode? Znode)> updates)
+    /// <summary>The znodes that exist, but are left out because the client may not read them.</summary>
+    public ImmutableHashSet<string> Unreadable { get; private init; } = [];
+
+    /// <summary>The bytes of each read that a reload takes.</summary>
+    public IEnumerable<int> Sizes =>
+        Znodes.Values.Select(static znode => znode.Data?.Length ?? 0).Concat(Unreadable.Select(static _ => 0));
+
+    /// <summary>Returns the next state; a null znode is removed, and an unchanged one stays shared.</summary>
+    public SubtreeState With(
+        IEnumerable<(string Path, CachedZnode? Znode)> updates, ImmutableHashSet<string>? unreadable = null)
     {
         var (znodes, recent) = (Znodes.ToBuilder(), _recent.ToBuilder());
         foreach (var (path, znode) in updates)
         {
-            if (!IsSame(znodes.GetValueOrDefault(path), znode)) recent.Add(path);
+            if (IsSame(znodes.GetValueOrDefault(path), znode)) continue;
+            recent.Add(path);
             if (znode is null) znodes.Remove(path);
             else znodes[path] = znode;
         }
         var changeCount = ChangeCount + recent.Count - _recent.Count;
         // Beyond this many changes, comparing all znodes is no more expensive.
         recent.RemoveRange(0, Math.Max(0, recent.Count - znodes.Count));
-        return new SubtreeState(znodes.ToImmutable(), recent.ToImmutable(), changeCount, _origin ?? new object());
+        return new SubtreeState(znodes.ToImmutable(), recent.ToImmutable(), changeCount, _origin ?? new object())
+        {
+            Unreadable = unreadable ?? [],
+        };
     }
 
     /// <summary>The net changes since an earlier state: sets and deletions, then creations, each by path.</summary>

@@ -58,19 +58,20 @@ internal sealed class WatchedState<T>(T first) where T : class?
         }
     }
 
-    /// <summary>Starts a watch loop that calls <paramref name="follow"/> again whenever the policy retries.</summary>
+    /// <summary>Starts a watch loop that publishes each state of <see cref="SessionSource.FollowAsync"/>.</summary>
     public Task LoadAsync(
-        SessionSource source, string path, RetryPolicy policy, Func<ZabClient, CancellationToken, Task> follow,
-        CancellationToken cancellationToken)
+        SessionSource source, string path, FollowPolicy policy,
+        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> follow, CancellationToken cancellationToken)
     {
-        return LoadAsync(
-            source, path, stop => source.RetryAsync(zab => ResumeAsync(zab, stop), policy, stop), cancellationToken);
+        return LoadAsync(source, path, PublishAllAsync, cancellationToken);
 
-        async Task ResumeAsync(ZabClient zab, CancellationToken stop)
+        async Task PublishAllAsync(CancellationToken stop)
         {
-            // The new session's server may be behind the previous one's.
-            if (IsLoaded) await zab.SyncAsync(stop).ConfigureAwait(false);
-            await follow(zab, stop).ConfigureAwait(false);
+            await foreach (var state in source.FollowAsync(follow, policy, stop).ConfigureAwait(false))
+            {
+                Publish(state);
+                MarkLoaded();
+            }
         }
     }
 

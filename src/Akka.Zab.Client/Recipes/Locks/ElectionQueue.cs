@@ -34,7 +34,11 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
         return candidates;
     }
 
-    public async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
+    /// <summary>Returns the function with which <see cref="SessionSource.FollowAsync"/> follows a leader.</summary>
+    public static Func<ZabClient, CancellationToken, IAsyncEnumerable<Candidate?>> Leaders(string election) =>
+        (client, stop) => new ElectionQueue(client.Persistent, election).WatchLeaderAsync(stop);
+
+    private async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var use = zab.Session.Outage.Use();
@@ -45,6 +49,7 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
             if (line.Count == 0) line = new(await _line.ReadAsync(cancellation).ConfigureAwait(false));
             // Only the leader is watched, because newcomers queue behind it.
             using var listener = zab.Hub.Listen(line.Count > 0 ? _line.PathOf(line.Peek()) : path);
+            using var recheck = new Recheck(zab, listener.Wake);
             Candidate? leader = null;
             if (line.Count > 0)
             {
@@ -59,6 +64,7 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
             {
                 continue;
             }
+            recheck.Schedule(leader?.Id.Length ?? 0);
             if (!last.Told || last.Leader != leader)
             {
                 last = (true, leader);

@@ -67,7 +67,8 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
 
     private async Task FollowAsync(PartitionSession session, Action<Exception> fail, CancellationToken term)
     {
-        await foreach (var stored in session.Zab.WatchDataAsync(settings.Assignment, term).ConfigureAwait(false))
+        var assignments = session.Zab.WatchDataAsync(settings.Assignment, rechecks: false, term);
+        await foreach (var stored in assignments.ConfigureAwait(false))
         {
             // The work continues while the coordinator restores a damaged assignment.
             if (PartitionAssignment.Parse(stored.Data) is not { } assignment) continue;

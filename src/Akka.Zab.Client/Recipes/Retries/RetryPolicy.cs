@@ -32,10 +32,6 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
 
     public RetryBackoff Backoff { get; init; } = new();
 
-    /// <summary>Fails like a call until the first load, and then outlasts transient failures.</summary>
-    public static RetryPolicy AfterFirstLoad(Func<bool> isLoaded) =>
-        new(() => isLoaded() ? RetryScope.Transient : RetryScope.Expiry);
-
     /// <summary>Records progress: pauses start again with the shortest, and failures are reported again.</summary>
     public void Reset()
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -108,65 +109,73 @@ internal sealed class SessionSource
         }
     }
 
-    /// <summary>
-    /// Yields the items of a stream that is restarted in each session. An outage ends it only before the first item.
-    /// </summary>
-    public async IAsyncEnumerable<T> WatchAsync<T>(
-        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>The one loop that follows a state. Yields its states, and starts again after each failure.</summary>
+    /// <param name="follow">Yields the current state and every later one in one session.</param>
+    /// <param name="policy">Decides which failures end the loop instead.</param>
+    /// <param name="stop">Ends the loop.</param>
+    public async IAsyncEnumerable<T> FollowAsync<T>(
+        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> follow, FollowPolicy policy,
+        [EnumeratorCancellation] CancellationToken stop)
     {
-        var hasYielded = false;
-        var policy = RetryPolicy.AfterFirstLoad(() => hasYielded);
-        ZabClient? current = null;
-        while (await RetryAsync(OpenAsync, policy, cancellationToken).ConfigureAwait(false) is { } items)
+        using var use = Use();
+        var isLoaded = false;
+        var scope = RetryScope.Expiry;
+        var retries = new RetryPolicy(() => scope)
         {
-            await using var _ = items.ConfigureAwait(false);
-            hasYielded = true;
+            Observe = policy.Observe,
+            Report = policy.Report,
+            ReportsOutages = policy.ReportsOutages,
+            Time = policy.Time,
+        };
+        ZabClient? zab = null, ended = null;
+        while (true)
+        {
+            stop.ThrowIfCancellationRequested();
+            var states = AttemptAsync().GetAsyncEnumerator(CancellationToken.None);
+            await using var _ = states.ConfigureAwait(false);
             while (true)
             {
-                yield return items.Current;
                 try
                 {
-                    if (!await items.MoveNextAsync().ConfigureAwait(false)) yield break;
-                    policy.Reset();
+                    if (!await states.MoveNextAsync().ConfigureAwait(false)) yield break;
                 }
-                catch (ZabException e)
+                catch (Exception e) when (e is not OperationCanceledException || !stop.IsCancellationRequested)
                 {
-                    var action = RetryRules.Decide(e, policy.Scope, FateOf(current, null), isChrootMissing: false);
-                    if (action == RetryAction.Fail) throw;
-                    if (action == RetryAction.Retry)
-                        await policy.PauseAsync(e, current, null, cancellationToken).ConfigureAwait(false);
+                    scope = policy.ScopeFor(e, isLoaded);
+                    ended = await RecoverAsync(e, zab, ended, retries, stop).ConfigureAwait(false);
                     break;
                 }
+                isLoaded = true;
+                retries.Reset();
+                yield return states.Current;
             }
         }
 
-        // Returns the stream at its first item; null if it has none.
-        async Task<IAsyncEnumerator<T>?> OpenAsync(ZabClient zab)
+        async IAsyncEnumerable<T> AttemptAsync()
         {
-            current = zab;
-            // The new session's server may be behind the previous one's.
-            if (hasYielded) await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
-            var items = watch(zab, cancellationToken).GetAsyncEnumerator(cancellationToken);
-            var hasItem = false;
-            try
-            {
-                hasItem = await items.MoveNextAsync().ConfigureAwait(false);
-                return hasItem ? items : null;
-            }
-            finally
-            {
-                if (!hasItem) await items.DisposeAsync().ConfigureAwait(false);
-            }
+            zab = null;
+            zab = await GetAsync(stop).ConfigureAwait(false);
+            if (Renews) zab.Session.Outage.ExpectSuccessor();
+            // The new session's server may be behind the previous one's. A read-only server refuses the sync.
+            if (isLoaded) await zab.Persistent.SyncAsync(stop).ConfigureAwait(false);
+            await foreach (var state in follow(zab, stop).WithCancellation(stop).ConfigureAwait(false))
+                yield return state;
         }
     }
 
-    /// <summary>Like <see cref="WatchAsync"/>, but skips a state that has the version of the previous one.</summary>
+    /// <summary>Follows a state as a stream. An outage ends it only before the first item.</summary>
+    public IAsyncEnumerable<T> WatchAsync<T>(
+        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, CancellationToken cancellationToken) =>
+        FollowAsync(watch, FollowPolicy.Stream, cancellationToken);
+
+    /// <summary>Like <see cref="FollowAsync"/>, but skips a state that has the version of the previous one.</summary>
     public async IAsyncEnumerable<T> WatchDistinctAsync<T, TVersion>(
         Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, Func<T, TVersion> versionOf,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        [EnumeratorCancellation] CancellationToken cancellationToken, FollowPolicy? policy = null)
     {
         (bool Exists, TVersion? Version) last = default;
-        await foreach (var state in WatchAsync(watch, cancellationToken).ConfigureAwait(false))
+        var states = FollowAsync(watch, policy ?? FollowPolicy.Stream, cancellationToken);
+        await foreach (var state in states.ConfigureAwait(false))
         {
             var version = versionOf(state);
             if (last.Exists && EqualityComparer<TVersion>.Default.Equals(last.Version, version)) continue;
@@ -196,17 +205,26 @@ internal sealed class SessionSource
             }
             catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
-                policy.Observe?.Invoke(e);
-                if (policy.IsFatal?.Invoke(e) == true) throw;
-                var scope = policy.Scope;
-                var isChrootMissing = zab is not null && RetryRules.DependsOnChroot(e, scope)
-                    && await zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false);
-                var action = RetryRules.Decide(e, scope, FateOf(zab, ended), isChrootMissing);
-                if (action == RetryAction.Fail) throw;
-                if (action == RetryAction.NextSession) ended = zab;
-                else await policy.PauseAsync(e, zab, _latest, cancellationToken).ConfigureAwait(false);
+                ended = await RecoverAsync(e, zab, ended, policy, cancellationToken).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>Throws the failure of an attempt, or waits until the next one is due.</summary>
+    /// <returns>The last client whose session is known to have ended.</returns>
+    private async Task<ZabClient?> RecoverAsync(
+        Exception failure, ZabClient? zab, ZabClient? ended, RetryPolicy policy, CancellationToken cancellationToken)
+    {
+        policy.Observe?.Invoke(failure);
+        if (policy.IsFatal?.Invoke(failure) == true) ExceptionDispatchInfo.Throw(failure);
+        var scope = policy.Scope;
+        var isChrootMissing = zab is not null && RetryRules.DependsOnChroot(failure, scope)
+            && await zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false);
+        var action = RetryRules.Decide(failure, scope, FateOf(zab, ended), isChrootMissing);
+        if (action == RetryAction.Fail) ExceptionDispatchInfo.Throw(failure);
+        if (action == RetryAction.NextSession) return zab;
+        await policy.PauseAsync(failure, zab, _latest, cancellationToken).ConfigureAwait(false);
+        return ended;
     }
 
     private SessionFate FateOf(ZabClient? zab, ZabClient? ended)
