@@ -7,8 +7,8 @@ public enum ZabConfigurationFormat
 {
     /// <summary>
     /// One znode per value. The path below the root is the key, with slashes as colons, and the data is the value in
-    /// UTF-8. Znodes with children and no data are sections. Unreadable znodes below the root are left out, and those
-    /// found when a session begins are logged.
+    /// UTF-8. Znodes with children and no data are sections. An unreadable znode fails the start, unless the
+    /// configuration is optional. Otherwise it is logged, and keeps its last value if it has one.
     /// </summary>
     Subtree,
 
@@ -42,7 +42,7 @@ public sealed class ZabConfigurationOptions
     public ZabConfigurationFormat Format { get; set; }
 
     /// <summary>
-    /// Whether the application starts even if the znode is missing or unreadable, or no server responds (see
+    /// Whether the application starts even if the root is missing, a znode is unreadable, or no server responds (see
     /// <see cref="LoadTimeout"/>). Default false: startup fails with an error that names the cause.
     /// </summary>
     public bool Optional { get; set; }
