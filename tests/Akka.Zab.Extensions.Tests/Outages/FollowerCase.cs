@@ -117,7 +117,7 @@ internal sealed class FollowerCase(ActorSystem system, string address, ZabClient
 
     public Task<Func<Task<string?>>> SingletonProxyFeed()
     {
-        new LeaderFeed(_sessions, Service, NoLogger.Instance).RunAsync(StartRecipient(), _stop.Token).Forget();
+        SingletonProxy.FeedAsync(_sessions, Service, NoLogger.Instance, StartRecipient(), _stop.Token).Forget();
         return Latest();
     }
 
