@@ -43,8 +43,8 @@ internal sealed class MissedEvents
         return _unanswered > 0;
     }
 
-    /// <summary>Records the outcome of one of the <see cref="Requests"/>. Returns null unless it was the last.</summary>
-    /// <returns>The paths of the watches that could not be resumed, and the new events of the others, in order.</returns>
+    /// <summary>Records the outcome of one of the <see cref="Requests"/>.</summary>
+    /// <returns>After the last, the paths that could not be resumed, and the new events in order; else null.</returns>
     public (string[] Gaps, WatchEvent[] Events)? Answered(ResumeWatch request, bool isResumed)
     {
         if (!isResumed) _gaps.Add(request.Path);

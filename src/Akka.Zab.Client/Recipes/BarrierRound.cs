@@ -82,7 +82,7 @@ internal sealed class BarrierRound(ZabClient zab, string path, int parties)
         }
     }
 
-    /// <summary>True if a party that came after the opening has not left before, or a counted one still works.</summary>
+    /// <summary>True if a late party was counted and has not left, or if a counted one still works.</summary>
     private async Task<bool> MayJoinLateAsync(WaitNode mine)
     {
         if (await zab.Persistent.ExistsAsync(RecordOf(mine.Kind)).ConfigureAwait(false) is not null) return true;

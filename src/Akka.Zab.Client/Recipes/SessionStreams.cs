@@ -73,7 +73,8 @@ public static class SessionStreams
     internal static async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this SessionSource source, string path, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var cache = await ZnodeCache.LoadAsync(source, path, cancellationToken, FollowPolicy.Stream).ConfigureAwait(false);
+        var cache = await ZnodeCache.LoadAsync(source, path, cancellationToken, FollowPolicy.Stream)
+            .ConfigureAwait(false);
         await using var _ = cache.ConfigureAwait(false);
         var first = cache.State;
         yield return first.ChangesSince(SubtreeState.Empty);

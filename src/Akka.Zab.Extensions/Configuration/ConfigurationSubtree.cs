@@ -15,7 +15,7 @@ internal sealed class ConfigurationSubtree(ZabConfigurationOptions options)
     private ImmutableSortedDictionary<string, CachedZnode>? _znodes;
     private HashSet<string> _unreadable = [];
 
-    /// <summary>Yields the values in one session, and again after each change; null while the root is missing.</summary>
+    /// <summary>Yields the values in one session, again after each change; null while the root is missing.</summary>
     /// <exception cref="NoAuthException">The root is unreadable, or any znode in a required first load.</exception>
     public async IAsyncEnumerable<Dictionary<string, string?>?> ReadAsync(
         ZabClient zab, ConfigurationErrors errors, [EnumeratorCancellation] CancellationToken stop)

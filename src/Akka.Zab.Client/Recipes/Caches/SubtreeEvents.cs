@@ -17,7 +17,7 @@ internal sealed class SubtreeEvents
     /// <summary>The number of the last event.</summary>
     public long Position => Interlocked.Read(ref _position);
 
-    /// <summary>True if events may be missing, because the connection's state has changed or a recheck is due.</summary>
+    /// <summary>True if events may be missing, because the connection has changed or a recheck is due.</summary>
     public bool HasGap => _hasGap;
 
     /// <summary>Adds an event, on the session's thread, or null for a gap.</summary>

@@ -19,7 +19,7 @@ internal sealed class SubtreeFollower(string root)
 
     private SubtreeState _state = SubtreeState.Empty;
 
-    /// <summary>True to fail if the root may not be read. Otherwise it counts as missing, unless it was read before.</summary>
+    /// <summary>True to fail at an unreadable root also if it was never read, instead of taking it as missing.</summary>
     public bool RequiresReadableRoot { get; init; }
 
     /// <summary>Runs until it is cancelled or fails, as it does when the session ends. States can repeat.</summary>
