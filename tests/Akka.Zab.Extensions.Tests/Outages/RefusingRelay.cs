@@ -41,7 +41,9 @@ internal sealed class RefusingRelay(OneServer server, ZabError error) : FrameRel
         byte[]? Request(byte[] frame)
         {
             var (xid, operation) = (IntAt(frame, 0), (OpCode)IntAt(frame, 4));
-            var left = _operations.Contains(operation) ? Interlocked.Decrement(ref _left) : -1;
+            // Nobody reads the reply to the release of a pin, which can still be in flight after a load.
+            var isUnpin = operation == OpCode.PinnedRead && IntAt(frame, 16) == (int)PinStep.Close;
+            var left = _operations.Contains(operation) && !isUnpin ? Interlocked.Decrement(ref _left) : -1;
             if (left < 0) return isExpired ? null : frame;
             if (left == 0) _refused.SetResult();
             if (error == ZabError.SessionExpired)
