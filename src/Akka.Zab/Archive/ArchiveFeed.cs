@@ -54,6 +54,8 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter, Tim
     // Queued batches survive garbage collections, so a longer queue makes the collector copy them and fault in new pages.
     private const int WakeBytes = 512 << 10;
 
+    private static readonly TimeSpan JournalPoll = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock gate = new();
     private readonly long wakeBytes = Math.Min(WakeBytes, maxBytes / 4);
     private List<TxnBatch> batches = [];
@@ -67,7 +69,17 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter, Tim
     // Until the server has served since its last reset, its tree may lack committed transactions that the archive has.
     private bool isCurrent;
 
+    // Work that has left the queue, and waits until the journal holds it.
+    private ArchiveWork? held;
+    private long journalled = long.MaxValue;
+
     public QuorumState Quorum => quorum;
+
+    /// <summary>
+    /// Holds back the transactions after this zxid. Other servers can commit a transaction before this one's journal
+    /// holds it, and a crash must not leave the backups ahead of that journal.
+    /// </summary>
+    public void Journalled(long zxid) => Volatile.Write(ref journalled, zxid);
 
     /// <summary>The replica has replaced its tree.</summary>
     public void Reset(ZnodeTree replacement)
@@ -76,6 +88,8 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter, Tim
         {
             (start, tree, batches, arrivals, bytes) = (replacement, replacement, [], [], 0);
             (wasReset, isCurrent) = (true, false);
+            flushed ??= held?.Flushed;
+            held = null;
         }
     }
 
@@ -137,21 +151,39 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter, Tim
         return task;
     }
 
-    /// <summary>Empties the queue; returns null while the server has not caught up.</summary>
+    /// <summary>Empties the queue; returns null while the server or its journal has not caught up.</summary>
     public ArchiveWork? Take()
     {
+        ArchiveWork? work = null;
+        TimeSpan? next;
         lock (gate)
         {
             if (!isCurrent)
                 return null;
-            var work = new ArchiveWork(start, batches, tree, wasReset, flushed)
-            {
-                Arrivals = arrivals,
-                Quorum = quorum,
-                TakenAt = Instant.Now(time),
-            };
-            (start, batches, arrivals, bytes, wasReset, flushed) = (tree, [], [], 0, false, null);
-            return work;
+            var wasHeld = held is not null;
+            held ??= Dequeue();
+            if (held.Tree.LastZxid <= Volatile.Read(ref journalled))
+                (work, held) = (held, null);
+            // What was queued meanwhile has used up its own wake-up.
+            next = work is null ? JournalPoll : wasHeld ? Delay : null;
         }
+
+        if (next is { } delay)
+            wakeAfter(delay);
+        return work;
+    }
+
+    private TimeSpan Delay => bytes >= wakeBytes || flushed is not null ? TimeSpan.Zero : MaxDelay;
+
+    private ArchiveWork Dequeue()
+    {
+        var work = new ArchiveWork(start, batches, tree, wasReset, flushed)
+        {
+            Arrivals = arrivals,
+            Quorum = quorum,
+            TakenAt = Instant.Now(time),
+        };
+        (start, batches, arrivals, bytes, wasReset, flushed) = (tree, [], [], 0, false, null);
+        return work;
     }
 }

@@ -37,6 +37,9 @@ internal sealed class ArchiveReader
     /// <summary>True if the timeline does not descend from the earlier ones: see <see cref="Lineage"/>.</summary>
     public bool IsUnrelated() => Lineage.IsUnrelated(Runs(out _));
 
+    /// <summary>Returns the last zxid of the timeline; 0 if it is empty. Reads at most one segment.</summary>
+    public long LastZxid() => Runs(out _) is [.., var last] ? EndOf(last).Zxid : 0;
+
     public ArchiveExtent Extent()
     {
         var runs = Runs(out _);

@@ -10,5 +10,8 @@ namespace Akka.Zab.History;
 internal sealed record HistoryServices(
     TimeProvider Time, MemberMetrics Metrics, Func<TimeSpan, TimeSpan> WithoutPauses, Action<TimeSpan> OnSlowness)
 {
+    /// <summary>Receives the last zxid that the journal holds, at the start and after each write.</summary>
+    public Action<long>? OnDurable { get; init; }
+
     public static HistoryServices Unmonitored(TimeProvider time) => new(time, MemberMetrics.None, t => t, _ => { });
 }

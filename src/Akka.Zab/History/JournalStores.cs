@@ -27,6 +27,12 @@ internal sealed record JournalStores
     /// <summary>True if other servers can bring this one up to date when its journal has lost rows.</summary>
     public required bool CanCatchUp { get; init; }
 
+    /// <summary>True if the server waits for an ensemble to contact it, while it has no data.</summary>
+    public required bool MayBeContacted { get; init; }
+
+    /// <summary>The last transaction in the server's scheduled backups; 0 if there is none, or it is unknown.</summary>
+    public required long BackedUp { get; init; }
+
     /// <summary>True for an operator's command, whose first write discards the rows after a hole.</summary>
     public required bool IsOffline { get; init; }
 
@@ -42,6 +48,8 @@ internal sealed record JournalStores
         Owner = owner,
         Refusal = null,
         CanCatchUp = false,
+        MayBeContacted = false,
+        BackedUp = 0,
         IsOffline = true,
     };
 }

@@ -83,6 +83,8 @@ internal sealed partial class Stage : IDisposable
 
     public Safety Safety { get; }
 
+    public bool HasBackups => options.HasBackups;
+
     public Deviations Deviations { get; } = new();
 
     public SlowLinks SlowLinks => field ??= new SlowLinks(time);

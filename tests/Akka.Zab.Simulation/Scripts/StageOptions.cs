@@ -26,6 +26,9 @@ internal sealed record StageOptions
     /// <summary>The size of each value in the histories that servers start with.</summary>
     public int ValueBytes { get; init; }
 
+    /// <summary>True if every server has scheduled backups, on a disk of their own.</summary>
+    public bool HasBackups { get; init; }
+
     /// <summary>How many snapshots are kept.</summary>
     public int KeepSnapshots { get; init; } = 3;
 

@@ -15,6 +15,7 @@ internal sealed class StageServer(Stage stage, int id) : SimulatedServer(id, sta
     private static readonly object Status = new GetPeerStatus();
 
     private IActorRef host = ActorRefs.Nobody;
+    private (Action RollBack, long Last, int Epoch)? copy;
 
     public override StoredData Stored { get; } = new(stage.System.Actors);
 
@@ -55,12 +56,30 @@ internal sealed class StageServer(Stage stage, int id) : SimulatedServer(id, sta
         Crash();
     }
 
+    /// <summary>Takes a snapshot of the data disk.</summary>
+    public void CopyDisk() => copy = (Stored.Checkpoint(), Stored.History.Last, Stored.History.AcceptedEpoch);
+
+    /// <summary>Reverts the data disk. Without later writes in the backups, that would need <c>zab rejoin</c>.</summary>
+    public void RevertDisk()
+    {
+        if (IsUp || copy is not var (rollBack, last, epoch) || Stored.BackedUp <= last
+            || Zxid.Epoch(Stored.BackedUp) < epoch)
+        {
+            throw new ImpossibleStepException($"{Id} is up, or has no copy that its backups are ahead of");
+        }
+
+        rollBack();
+        copy = null;
+    }
+
     public PeerStatus? Ask() => IsUp ? stage.Ask<PeerStatus>(PeerRef, Status) : null;
 
     protected override Member AsVoter => StageOptions.Describe(Id, MemberRole.Participant);
 
+    protected override bool HasBackups => stage.HasBackups;
+
     protected override Props CreateHistory(IActorRef replica, JournalStores stores) =>
-        stage.History(Id, replica, stores);
+        stage.History(Id, replica, stores with { CanCatchUp = !IsAlone && !LacksJoin && stage.Servers.Length > 1 });
 
     protected override Props CreateSessions(IActorRef replica) => stage.Sessions(Id, replica);
 

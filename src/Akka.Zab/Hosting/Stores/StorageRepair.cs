@@ -157,7 +157,8 @@ internal static class StorageRepair
         + (damage.ReadableRows > 0 ? "To continue without the lost writes, run 'zab begin'. " : "")
         + (settings.Reconfigurable
             ? "If its ensemble has other servers, set akka.zab.join, and it catches up. " : "")
-        + "To use a backup, move the folder away and run 'zab restore'. With an empty folder the server starts with an empty tree.";
+        + "To use a backup, move the folder away and run 'zab restore'."
+        + (settings.Backups is null ? " With an empty folder the server starts with an empty tree." : "");
 
     private static string UnusedName(DatabaseFiles files)
     {
