@@ -15,8 +15,11 @@ public sealed class RestoreOptions
     /// </summary>
     public int? EpochJump { get; init; }
 
-    /// <summary>The number of sequence numbers to skip below every znode; 0 or more.</summary>
-    public int SequenceJump { get; init; }
+    /// <summary>
+    /// The number of sequence numbers to skip below every znode, 0 or more, so that sequential znodes do not repeat
+    /// lost names. With null, each znode that has had a child skips a million or more, by the age of the backup.
+    /// </summary>
+    public int? SequenceJump { get; init; }
 
     /// <summary>Receives the number of bytes read and written so far, on any thread.</summary>
     public IProgress<long>? Progress { get; init; }

@@ -63,7 +63,7 @@ public static class ZabBackups
         ArgumentNullException.ThrowIfNull(path);
         options ??= new RestoreOptions();
         ArgumentOutOfRangeException.ThrowIfNegative(options.EpochJump ?? 0, nameof(options));
-        ArgumentOutOfRangeException.ThrowIfNegative(options.SequenceJump, nameof(options));
+        ArgumentOutOfRangeException.ThrowIfNegative(options.SequenceJump ?? 0, nameof(options));
         var read = 0L;
         var backup = await ReadAsync(
             path, source => source.TreeAt(options.At), bytes => options.Progress?.Report(read = bytes),

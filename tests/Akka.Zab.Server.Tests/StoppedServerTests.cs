@@ -280,7 +280,10 @@ public sealed class StoppedServerTests : IDisposable
         await InProcessCommand.RunAsync(Line("begin --yes", Both));
 
         Assert.Equal(isProtected, first.Restored is not null);
-        Assert.Equal(first with { Epoch = Read().Epoch, IsRestore = false }, new FolderMarks(Data).Command);
+        Assert.Equal(command.Contains("--sequence-jump"), first.KeepsSequences);
+        Assert.Equal(
+            first with { Epoch = Read().Epoch, IsRestore = false, KeepsSequences = false },
+            new FolderMarks(Data).Command);
         Assert.Single(Directory.GetFiles(Data, "recovery.*"));
     }
 

@@ -75,7 +75,8 @@ public sealed class RecoveryTests : IAsyncLifetime
 
         _ports = FreePorts.Of(6);
         var time = DateTimeOffset.FromUnixTimeMilliseconds(root.ModifiedTime).ToString("O", CultureInfo.InvariantCulture);
-        var restore = await ZabProcess.RunAsync(["restore", Backups, "--at", time, .. Settings("new", 1)]);
+        var restore = await ZabProcess.RunAsync(
+            ["restore", Backups, "--at", time, "--sequence-jump", "0", .. Settings("new", 1)]);
         Assert.True(restore.ExitCode == 0, restore.Output);
         foreach (var client in await StartAsync("new")) Assert.Equal(expected.ToList(), (await SeenZnode.ReadAsync(client, "/")).ToList());
     }

@@ -64,7 +64,8 @@ public sealed class MixedPlatformTests : IAsyncLifetime
                 Directory.Delete(_ensemble.PathOf($"server-{id}/data"), recursive: true);
             }
 
-            await new Command([.. restorer.Line, "restore", file, "--config", ConfigOf(1)]).OutputAsync();
+            await new Command([.. restorer.Line, "restore", file, "--sequence-jump", "0", "--config", ConfigOf(1)])
+                .OutputAsync();
 
             await Task.WhenAll(SecuredEnsemble.Ids.Select(_ensemble.StartAsync));
             Assert.Equal(written, await ReadAsync(1));

@@ -84,6 +84,31 @@ public class ForcedRecoveryTests
     public void A_sequence_number_never_wraps_around_by_a_jump() => Assert.Contains(
         "/queue is 5", Assert.Throws<OverflowException>(() => ForcedRecovery.SkipSequenceNumbers(Backup, int.MaxValue - 4)).Message);
 
+    [Fact]
+    public void By_default_only_the_counters_of_parents_jump()
+    {
+        var tree = ForcedRecovery.SkipLostNumbers(Backup, unixMs: 61_000);
+
+        string[] paths = ["/", "/queue", "/empty", "/container", "/zookeeper"];
+        Assert.Equal(
+            [1_006_003, 1_006_005, 0, 0, 0], paths.Select(path => (Find(tree, path).Body as Parent)?.Creations ?? 0));
+        Assert.All(paths, path => Assert.Equal(
+            Find(Backup, path).Stat with { ChildrenVersion = 0 }, Find(tree, path).Stat with { ChildrenVersion = 0 }));
+        Assert.Equal(Backup.LastZxid, tree.LastZxid);
+    }
+
+    [Theory, InlineData(0, 6000), InlineData(6, 6000), InlineData(30, 60), InlineData(1000, 60)]
+    public void A_restore_a_minute_later_skips_further(int ageInDays, int further)
+    {
+        var ageMs = ageInDays * 86_400_000L;
+
+        Assert.Equal(further, SequenceJump.After(5, ageMs + 60_000) - SequenceJump.After(5, ageMs));
+    }
+
+    [Fact]
+    public void The_default_jump_leaves_most_numbers() =>
+        Assert.Equal(int.MaxValue - 700, SequenceJump.After(int.MaxValue - 800, ageMs: long.MaxValue));
+
     private static Znode Find(ZnodeTree tree, string path) =>
         tree.TryGet(path, out var znode) ? znode : throw new KeyNotFoundException(path);
 }

@@ -23,11 +23,11 @@ internal sealed class JumpOptions
     private readonly Option<int?> _sequenceNumbers = Count(
         "--sequence-jump",
         "Skip N sequence numbers below every znode, so that sequential znodes do not repeat lost names. "
-        + "They end at 2147483647, so none are skipped by default.");
+        + "By default, each znode that has had a child skips a million or more, by the age of the data. 0 skips none.");
 
     public Option[] Options => [_epochs, _sequenceNumbers];
 
-    public Jump Read(ParseResult parsed) => new(parsed.GetValue(_epochs), parsed.GetValue(_sequenceNumbers) ?? 0);
+    public Jump Read(ParseResult parsed) => new(parsed.GetValue(_epochs), parsed.GetValue(_sequenceNumbers));
 
     /// <summary>Says what the jump protects and what it does not.</summary>
     /// <param name="parsed">The command line.</param>
@@ -50,9 +50,12 @@ internal sealed class JumpOptions
             yield return new($"{why} If this backup was restored before, start over with a larger --epoch-jump than "
                 + "the last time.", IsWarning: true);
         }
-        yield return new(jump.SequenceNumbers == 0
-            ? "Sequential znodes may repeat numbers of the lost transactions; --sequence-jump prevents that."
-            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.");
+        yield return new(jump.SequenceNumbers switch
+        {
+            null => "Sequence numbers skip a million or more below each znode that has had a child.",
+            0 => "Sequential znodes may repeat the names of lost ones.",
+            var numbers => $"Sequence numbers skip {numbers} below every znode.",
+        });
     }
 
     public static Option<int?> Count(string name, string description)

@@ -37,6 +37,31 @@ internal static class ForcedRecovery
         return edit.Commit();
     }
 
+    /// <summary>
+    /// Applies the <see cref="SequenceJump"/> to each znode that has had a child. The others are left out, because a
+    /// counter on every leaf could make the tree exceed its memory limit.
+    /// </summary>
+    public static ZnodeTree SkipLostNumbers(ZnodeTree tree, long unixMs)
+    {
+        var lastWrite = 0L;
+        for (var walk = new ZnodeWalk(tree.State.Root); walk.MoveNext();)
+            lastWrite = Math.Max(lastWrite, walk.Current.Head.Unpack().ModifiedTime);
+
+        var edit = tree.Edit();
+        var path = new List<ZnodeHead>();
+        for (var walk = new ZnodeWalk(tree.State.Root); walk.MoveNext();)
+        {
+            if (!Skips(path, walk.Depth, walk.Current) || walk.Current.Body is not Parent { Creations: > 0 } parent)
+                continue;
+            // The zxid of the last change of children stays, because TreeConflict finds lost children by it.
+            edit.ApplyPart(
+                new TxnHeader(parent.ChildrenZxid, unixMs, 0, 0),
+                new SetSequenceTxn(TextOf(path), SequenceJump.After(parent.Creations, unixMs - lastWrite)));
+        }
+
+        return edit.Commit();
+    }
+
     /// <summary>Records the configured members in an edit of the tree, in place of those that the tree has.</summary>
     public static void ReplaceMembers(TreeEdit edit, in TxnHeader header, ZnodeTree tree, Ensemble configured, bool reconfigurable)
     {
@@ -60,7 +85,7 @@ internal static class ForcedRecovery
                 && creations > int.MaxValue - jump)
             {
                 throw new OverflowException(
-                    $"The next sequence number below /{string.Join('/', path.Skip(1).Select(static step => step.NameString))} "
+                    $"The next sequence number below {TextOf(path)} "
                     + $"is {creations}, so it can skip at most {int.MaxValue - creations}.");
             }
         }
@@ -78,6 +103,9 @@ internal static class ForcedRecovery
             });
         });
     }
+
+    private static string TextOf(List<ZnodeHead> path) =>
+        $"/{string.Join('/', path.Skip(1).Select(static step => step.NameString))}";
 
     /// <summary>Moves the path to the next znode of a walk, and tells whether that znode's sequence number skips.</summary>
     private static bool Skips(List<ZnodeHead> path, int depth, in Znode znode)

@@ -14,7 +14,12 @@ internal static class TreeConflict
     /// <param name="committed">The learner's committed tree.</param>
     /// <param name="snapshot">The leader's tree.</param>
     /// <param name="compareSequences">False if the learner's sequence counters may have been raised offline.</param>
-    public static string? Find(ZnodeTree committed, ZnodeTree snapshot, bool compareSequences = true)
+    /// <param name="recoversFrom">
+    /// The zxid after which the leader lacks the learner's transactions. A forced recovery deletes ephemeral znodes and
+    /// raises counters, which together would hide the children that the learner has created since.
+    /// </param>
+    public static string? Find(
+        ZnodeTree committed, ZnodeTree snapshot, bool compareSequences = true, long recoversFrom = long.MaxValue)
     {
         // The snapshot's znodes from the root to the current one, each with the learner's children at that path.
         var ancestors = new List<(ZnodeHead Head, Parent? Own)>();
@@ -25,8 +30,11 @@ internal static class TreeConflict
             ancestors.RemoveRange(walk.Depth, ancestors.Count - walk.Depth);
             var own = walk.Depth == 0 ? committed.State.Root : Child(ancestors[^1].Own, theirs.Head);
             ancestors.Add((theirs.Head, own?.Body as Parent));
-            if (!CanFollow(theirs, own, committed.LastZxid, compareSequences))
+            if (!CanFollow(theirs, own, committed.LastZxid, compareSequences)
+                || (own?.Body as Parent)?.ChildrenZxid > recoversFrom)
+            {
                 return "/" + string.Join('/', ancestors.Skip(1).Select(static step => step.Head.NameString));
+            }
         }
 
         return null;
