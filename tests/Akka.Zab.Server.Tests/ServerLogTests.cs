@@ -93,6 +93,21 @@ public sealed class ServerLogTests : IDisposable
         Assert.All(others, static file => Assert.Equal("other", File.ReadAllText(file)));
     }
 
+    [Theory, InlineData("create"), InlineData("copytruncate")]
+    [Trait("Tier", "System")]
+    public void The_log_continues_after_logrotate(string directive)
+    {
+        Write(log =>
+        {
+            log.Info("one");
+            if (directive == "create") File.Move(Log, $"{Log}.1");
+            File.WriteAllText(Log, "");
+            Array.ForEach(["two", "three"], log.Info);
+        });
+
+        Assert.Equal("two\nthree\n", File.ReadAllText(Log));
+    }
+
     [ToolFact("/dev/null")]
     [Trait("Tier", "System")]
     public void A_device_is_not_rotated()
@@ -122,7 +137,7 @@ public sealed class ServerLogTests : IDisposable
         try
         {
             using var target = LogTargets.ForFile(Log, settings, _files.PathOf("data"), _files.PathOf("zab.conf"));
-            Assert.IsNotType<NLog.Targets.FileTarget>(target);
+            Assert.True(target is NLog.Targets.FileTarget { ArchiveAboveSize: <= 0 });
         }
         finally
         {

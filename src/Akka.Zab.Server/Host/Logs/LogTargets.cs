@@ -33,22 +33,25 @@ internal static class LogTargets
         var inside = Path.TrimEndingDirectorySeparator(dataFolder) + Path.DirectorySeparatorChar;
         var isInDataFolder = path.StartsWith(inside, StringComparison.Ordinal);
         var stream = OpenFile(path, isInDataFolder ? dataFolder : null, settingsFile);
-        if (!stream.CanSeek || !CanRotate(path)) return ForStream(stream, LogFormat.Of(settings.IsJson));
+        var layout = LogFormat.Of(settings.IsJson);
+        if (!stream.CanSeek || OutputFile.SpecialKind(path) is not null) return ForStream(stream, layout);
         stream.Dispose();
-        return new FileTarget
+        var target = new ReopeningFileTarget
         {
-            Layout = LogFormat.Of(settings.IsJson),
+            Layout = layout,
             FileName = Layout.FromLiteral(path),
             // A data folder that was moved or deleted must not come back.
             CreateDirs = !isInDataFolder,
-            // NLog would remove each # from a literal.
-            ArchiveFileName = Layout.FromMethod(_ => path),
-            // NLog deletes the files that match. Its own pattern would match another server's log, such as zab_2.log.
-            ArchiveSuffixFormat = ".rotated-{0:00}",
-            // Without rotated files, NLog would delete the log at each start, and with it the reason for a crash.
-            MaxArchiveFiles = Math.Max(settings.Keep, 1),
-            ArchiveAboveSize = settings.Keep > 0 ? settings.MaxFileBytes : settings.MaxFileBytes / 2,
         };
+        if (!CanRotate(path)) return target;
+        // NLog would remove each # from a literal.
+        target.ArchiveFileName = Layout.FromMethod(_ => path);
+        // NLog deletes the files that match. Its own pattern would match another server's log, such as zab_2.log.
+        target.ArchiveSuffixFormat = ".rotated-{0:00}";
+        // Without rotated files, NLog would delete the log at each start, and with it the reason for a crash.
+        target.MaxArchiveFiles = Math.Max(settings.Keep, 1);
+        target.ArchiveAboveSize = settings.Keep > 0 ? settings.MaxFileBytes : settings.MaxFileBytes / 2;
+        return target;
     }
 
     private static Layout OutputLayout(bool isJson)
@@ -79,10 +82,9 @@ internal static class LogTargets
         }
     }
 
-    /// <summary>NLog would rename a device, and pause at each entry while a rename is forbidden.</summary>
+    /// <summary>NLog would pause at each entry while a rename is forbidden.</summary>
     private static bool CanRotate(string path)
     {
-        if (OutputFile.SpecialKind(path) is not null) return false;
         try
         {
             File.Create($"{path}.{Path.GetRandomFileName()}", 0, FileOptions.DeleteOnClose).Dispose();
