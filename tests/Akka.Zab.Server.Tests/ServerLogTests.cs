@@ -146,6 +146,26 @@ public sealed class ServerLogTests : IDisposable
         }
     }
 
+    [ToolFact("/usr/bin/unshare")]
+    [Trait("Tier", "System")]
+    public async Task A_mounted_log_is_not_copied_and_its_rotated_files_stay()
+    {
+        _files.Write("logs/zab.log", "");
+        _files.Write("logs/zab.rotated-00.log", "earlier");
+        _files.Write("outside.log", string.Concat(Enumerable.Repeat("an earlier entry\n", 5000)));
+        _files.Write("zab.conf", "akka.zab { client-port.enabled = off, log { max-size = 64KiB, keep = 1 } }");
+
+        await ZabProcess.RunScriptAsync("", 0, $"""
+            cd {_files.Folder}
+            unshare --map-root-user --mount sh -ec 'mount --bind outside.log logs/zab.log
+              $ZAB server --config zab.conf --data data --log logs/zab.log --until-input-ends </dev/null'
+            """);
+
+        Assert.Equal(2, Directory.GetFiles(_files.PathOf("logs")).Length);
+        Assert.Equal("earlier", File.ReadAllText(_files.PathOf("logs/zab.rotated-00.log")));
+        Assert.Contains(ProgramVersion.Own, File.ReadAllText(_files.PathOf("outside.log")));
+    }
+
     /// <summary>A connection to the test stands in for the journal's socket.</summary>
     [Theory]
     [Trait("Tier", "System")]

@@ -7,6 +7,8 @@ namespace Akka.Zab.Server.Host.Logs;
 /// <summary>Configures NLog's target for each place that a log can go to.</summary>
 internal static class LogTargets
 {
+    private const int EBUSY = 16;
+
     /// <summary>Writes to <see cref="Console.Out"/>. On a terminal, warnings and errors have colours.</summary>
     public static Target ForConsole(bool isJson) => isJson || Console.IsOutputRedirected
         ? new ConsoleTarget { Layout = OutputLayout(isJson) }
@@ -82,18 +84,24 @@ internal static class LogTargets
         }
     }
 
-    /// <summary>NLog would pause at each entry while a rename is forbidden.</summary>
+    /// <summary>While a rename fails, NLog pauses or copies the whole log at each entry, and deletes others.</summary>
     private static bool CanRotate(string path)
     {
         try
         {
-            File.Create($"{path}.{Path.GetRandomFileName()}", 0, FileOptions.DeleteOnClose).Dispose();
+            var aside = $"{path}.{Path.GetRandomFileName()}";
+            File.Create(aside, 0, FileOptions.DeleteOnClose).Dispose();
+            // A link, such as /dev/stdout, may serve other processes. On Windows, a reader could block the way back.
+            if (OperatingSystem.IsWindows() || new FileInfo(path).LinkTarget is not null) return true;
+            // With overwrite, .NET does not fall back to a copy.
+            File.Move(path, aside, overwrite: true);
+            File.Move(aside, path, overwrite: true);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A full disk may have room later.
-            return e is IOException;
+            // A full disk may have room later, but a file that is a mount point stays busy.
+            return e is IOException { HResult: not EBUSY };
         }
     }
 }
