@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Akka.Event;
 using Akka.Zab.Server.Host.Logs;
 using Akka.Zab.Server.Tests.Settings;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Server.Tests;
 
@@ -62,6 +63,27 @@ public sealed class ServerLogTests : IDisposable
         Array.ForEach(["four", "five"], log.Info);
 
         Assert.Equal(["3 log entries are missing here, because they could not be written.", "four", "five"], lines);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_log_that_keeps_failing_is_tried_once_a_second(bool lacksFolder)
+    {
+        var time = new FakeTimeProvider();
+        var lines = new List<string>();
+        var attempts = 0;
+        var failure = lacksFolder ? new DirectoryNotFoundException() : new IOException("Full");
+        using var output = new NLog.Targets.MemoryTarget();
+        var log = new ServerLog(
+            new NLog.Targets.MethodCallTarget(
+                "disk", (entry, _) => lines.Add(++attempts < 200 ? throw failure : entry.Message)),
+            output, time);
+
+        for (var i = 0; i < 5000; i++) log.Info("lost");
+        Assert.Equal((199, lacksFolder ? 5000 : 0), (attempts, output.Logs.Count));
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        log.Info("later");
+        Assert.Equal(["5000 log entries are missing here, because they could not be written.", "later"], lines);
     }
 
     [Theory, InlineData("data", true), InlineData("#${level}", false)]
