@@ -75,7 +75,9 @@ internal static class Operations
     {
         foreach (var (at, txn) in committed)
         {
-            if (txn is { Body: DeleteTxn delete, Header.SessionId: 0 })
+            if (txn.Header.SessionId != 0)
+                continue;
+            foreach (var delete in (txn.Body is MultiTxn multi ? multi.Parts : [txn.Body]).OfType<DeleteTxn>())
                 yield return new Operation(0, 0, places.After(at), new Reap(delete.Path, 0), null, Outcome.Happened);
         }
     }
