@@ -88,7 +88,7 @@ public sealed class RefusalTests
     public async Task Lasting_refusals_are_logged_once_with_their_cause()
     {
         await using var server = await StartAsync(
-            "akka.zab { enforce-quota = on, client-port.max-reply = 2KiB }");
+            "akka.zab { client-port.max-reply = 2KiB }");
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
         foreach (var path in (string[])["/a", "/b"])
         {

@@ -50,11 +50,11 @@ public sealed class MigrationReportTests
         using var sample = new ZooKeeperSample("plain");
         var tree = SourceOptions.Resolve([sample.Folder], []).Read(default).Tree;
 
-        var findings = TreeFindings.Of(tree, Settings(Superuser));
+        var findings = TreeFindings.Of(tree, Settings($"{Superuser}, enforce-quota = off"));
 
         Assert.Equal("warning ttl, warning quota", Summary(findings));
         Assert.StartsWith("TTL znodes: 4, such as \"/quartz-app/ttl/late\".", findings[0].Text);
-        Assert.Empty(TreeFindings.Of(tree, Settings($"{Superuser}, extended-types = on, enforce-quota = on")));
+        Assert.Empty(TreeFindings.Of(tree, Settings($"{Superuser}, extended-types = on")));
     }
 
     [Theory]
@@ -75,7 +75,6 @@ public sealed class MigrationReportTests
             dataDir={files.Folder}
             clientPort=2181
             forceSync=no
-            enforceQuota=true
             extendedTypesEnabled=true
             localSessionsEnabled=true
             """);
@@ -85,13 +84,13 @@ public sealed class MigrationReportTests
         var other = MigrationCheckCommand.ReadSettings(files.Write("zab.conf", "akka.zab.extended-types = on"), [], zooCfg).Findings;
         var invalid = MigrationCheckCommand.ReadSettings(null, ["akka.zab.tick-time=never"], null).Findings;
 
-        Assert.True(own.Settings.Peer.Rules.EnforceQuota);
+        Assert.False(own.Settings.Peer.Rules.EnforceQuota);
         Assert.Contains("line 3: forceSync has no counterpart", own.Findings[0].Text);
         const string rest = "warning protection, warning protection, warning local-sessions";
         Assert.Equal($"warning settings, {rest}", Summary(own.Findings));
         Assert.Equal($"warning settings, warning settings, warning settings, warning settings, {rest}", Summary(other));
         Assert.Contains("akka.zab.container.max-never-used = off", other[1].Text);
-        Assert.Contains("akka.zab.enforce-quota", other[2].Text);
+        Assert.Contains("akka.zab.enforce-quota = off", other[2].Text);
         Assert.Equal("error settings", Summary(invalid));
     }
 

@@ -33,7 +33,6 @@ public sealed class SecuredServer : IAsyncLifetime
               client-port.tls { enabled = on, host = "127.0.0.1", port = {{_port}} }
               client-port.tls.authorities = "{{CaFile.Escaped()}}"
               acl.super-certificate = "CN=admin,O=Example"
-              enforce-quota = on
             }
             """);
         Admin = await ZabClient.ConnectAsync(Secure, new ZabClientOptions { Tls = Authority.ClientOptions(admin) });

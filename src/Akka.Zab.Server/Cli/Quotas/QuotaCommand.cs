@@ -51,7 +51,8 @@ internal static class QuotaCommand
     {
         var count = Limit("--count", "-n", "Soft limit on the number of znodes, the znode itself included. Exceeding it is logged.");
         var bytes = Limit("--bytes", "-b", "Soft limit on the bytes of data.");
-        var hardCount = Limit("--hard-count", "-N", "Hard limit on the number of znodes. Enforced only with akka.zab.enforce-quota = on.");
+        var hardCount = Limit(
+            "--hard-count", "-N", "Hard limit on the number of znodes. A zoo.cfg needs enforceQuota=true for hard limits.");
         var hardBytes = Limit("--hard-bytes", "-B", "Hard limit on the bytes of data.");
         Option<long?>[] limits = [count, bytes, hardCount, hardBytes];
         var command = new ZnodeCommand(
@@ -70,8 +71,6 @@ internal static class QuotaCommand
                 line.GetValue(count) ?? old.Count, line.GetValue(bytes) ?? old.Bytes,
                 line.GetValue(hardCount) ?? old.HardCount, line.GetValue(hardBytes) ?? old.HardBytes));
             Print(await store.GetAsync(request.Path), request.Json);
-            if (!request.Json && (line.GetValue(hardCount) >= 0 || line.GetValue(hardBytes) >= 0))
-                Console.Error.WriteLine("Servers enforce hard limits only with akka.zab.enforce-quota = on.");
         });
     }
 
