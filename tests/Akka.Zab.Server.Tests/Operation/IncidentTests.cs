@@ -21,6 +21,8 @@ public sealed class IncidentTests : IAsyncLifetime
         await _servers.KillAsync(2, 3);
         await ExpectAsync(false, "NotRunning 2; NotRunning 3");
         await _servers[1].LineAsync("that is not a quorum");
+        foreach (var listed in (string[])[_servers.Hosts, _servers.ClientAddress(1)])
+            Assert.Equal(1, (await ZabProcess.RunAsync("status", "--servers", listed)).ExitCode);
 
         Directory.Delete(Path.Combine(_servers.Folder, "3"), recursive: true);
         _servers.Start(3);

@@ -14,9 +14,9 @@ internal static class StatusCommand
         unreachable after 2 s, or 5 s with TLS. Latency is that of ZooKeeper clients: the minimum, average and
         maximum in milliseconds.
 
-        Scripts should use --can-write or --can-stop. Without them, the exit code is 1 only if no server answers, a
-        journal is stalled, or the servers belong to different ensembles. A server with a stalled journal does not
-        count for --can-stop.
+        The exit code is 1 if writes have stopped, no listed server serves, a journal is stalled, or the servers belong
+        to different ensembles. --can-write also fails if it cannot tell, but not for a stalled minority. A server with
+        a stalled journal does not count for --can-stop.
 
         JSON of a server: server, role, serving, and where they apply id, error and journalStalledSeconds. One that
         serves adds epoch, zxid, sessions, connections, outstanding, znodes, latencyMinMs, latencyAverageMs,
@@ -77,7 +77,9 @@ internal static class StatusCommand
         // The general advice would blur a finding's cause.
         var stalls = ServerReport.DescribeStalls(reports, advises: json || status.Diagnosis.Findings.Count == 0);
         var problems = $"{split} {stalls}".Trim();
-        return problems.Length == 0 ? ExitCode.Ok : throw new RefusedException(problems);
+        if (problems.Length > 0) throw new RefusedException(problems);
+        var serves = status.Diagnosis.CanWrite ?? Array.Exists(reports, static report => report.Serves);
+        return serves ? ExitCode.Ok : ExitCode.Refused;
     }
 
     private static async Task<int> CheckStopAsync(EnsembleSurvey survey, int id, bool json, CancellationToken stop)
