@@ -79,6 +79,18 @@ internal static class ServerFindings
             "The cause is unknown. Read its log and the leader's."),
     };
 
+    /// <summary>Explains a <see cref="Protocol.SingleServerWait"/>.</summary>
+    public static Finding OfSingleServerWait(ServerState state) => new(
+        FindingKind.StalledElection, [state.Id],
+        $"The settings of server {state.Id} name no other voter, so it waits for an ensemble to contact it",
+        "If it is a member of one, set akka.zab.join. " + state.Vote switch
+        {
+            VoteState.Lost => "Otherwise it has lost its data: stop it, and run 'zab restore' or 'zab begin'.",
+            VoteState.Begins => "Otherwise it serves after akka.zab.single-server-wait.",
+            _ => "Otherwise it starts a new ensemble after akka.zab.single-server-wait. For another id than 1, that "
+                + "wait has no end by default: stop the server, and run 'zab begin'.",
+        });
+
     public static Finding Awaited(int id) => new(
         FindingKind.CatchingUp, [id], $"Server {id} is catching up with the elected leader",
         "Stop no server, or the catch-up may start again.");

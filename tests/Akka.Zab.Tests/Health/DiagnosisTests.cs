@@ -53,6 +53,18 @@ public class DiagnosisTests
                 string.Join("; ", diagnosis.Findings.Select(one => $"{one.Kind} {string.Join(' ', one.Servers)}"))));
     }
 
+    [Theory]
+    [InlineData("New", "starts a new ensemble"), InlineData("Lost", "zab restore"), InlineData("Begins", "it serves")]
+    public void A_single_server_that_waits_for_an_ensemble_is_explained(string vote, string advice)
+    {
+        var alone = State($"2 Looking {vote}") with { Ensemble = new([Three.Find(2)!]), Contacts = [] };
+
+        var diagnosis = Diagnosis.Of([alone]);
+
+        Assert.DoesNotContain("unknown", diagnosis.Detail);
+        Assert.Matches($"akka.zab.join.*{advice}", Assert.Single(diagnosis.Findings).Next);
+    }
+
     [Fact]
     public void A_server_that_only_another_follower_reaches_is_no_spare() =>
         Assert.EndsWith("if one more fails, writes stop.", Of("1 3=Silent; 2").Detail);
