@@ -34,6 +34,9 @@ internal sealed record TlsPortSettings(
 
     public string CertificatePassword { get; init; } = "";
 
+    /// <summary>The setting <c>require-authorities</c>.</summary>
+    public bool RequiresAuthorities { get; init; }
+
     /// <summary>Null if there is no such port.</summary>
     public static TlsPortSettings? Read(SettingsReader reader)
     {
@@ -53,6 +56,7 @@ internal sealed record TlsPortSettings(
                 reader.Text("client-port.tls.revoked"))
             {
                 AuthoritiesPassword = reader.Text("client-port.tls.authorities-password"),
+                RequiresAuthorities = reader.Flag("client-port.tls.require-authorities"),
                 Certificate = reader.Text("client-port.tls.certificate.path"),
                 CertificatePassword = reader.Text("client-port.tls.certificate.password"),
             }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
+using Akka.Zab.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Hosting;
@@ -16,14 +17,20 @@ internal sealed class AkkaPortRules(Address own, Config config, ZabSettings sett
 
     /// <summary>Explains that any process on the network could act as a server; null if none can, or may.</summary>
     public string? MissingSecret =>
-        settings.Secrets is { IsNeededOnNetwork: true, Accepted.Count: 0 } && own.HasGlobalScope
-        && (settings.Members.Count > 1 || settings.Reconfigurable)
-        && OwnHosts.Concat(OtherHosts).FirstOrDefault(IsOnNetwork) is { } host
+        settings.Secrets.Accepted.Count == 0 && HostThatNeedsSecret is { } host
             ? $"akka.zab.secret is empty, and {host} is not a loopback address, so any process on the network could "
                 + "act as a server and read all znodes. Give all servers the same secret, of at least "
                 + $"{ServerSecrets.MinLength} characters. If the ensemble already runs, follow \"Change the secret\" "
                 + "in the manual. If a firewall protects the port, you can set akka.zab.require-secret = off."
             : null;
+
+    /// <summary>Explains why the member must not run without its transport adapter; null if it may.</summary>
+    public string? NeedForAdapter => HostThatNeedsSecret is { } host
+        ? $"This member lacks the transport adapter, and {host} is not a loopback address, so a process that claims "
+            + "another member's address could be sent all znodes. Add these settings: "
+            + $"{MemberAdapter.Settings.ReplaceLineEndings(", ")}. If a firewall protects the port, you can set "
+            + "akka.zab.require-secret = off."
+        : null;
 
     /// <summary>True if a remote Akka client without a certificate would bypass the TLS client port's demand.</summary>
     public bool RequiresCertificates => settings.TlsPort is { ClientCertificates: ClientCertificates.Required }
@@ -32,6 +39,12 @@ internal sealed class AkkaPortRules(Address own, Config config, ZabSettings sett
     /// <summary>True if Akka.Remote's settings make every peer present a certificate.</summary>
     public bool HasMutualTls =>
         own.Protocol == "akka.ssl.tcp" && config.GetBoolean($"{Tcp}.ssl.require-mutual-authentication", true);
+
+    private string? HostThatNeedsSecret =>
+        settings.Secrets.IsNeededOnNetwork && own.HasGlobalScope
+        && (settings.Members.Count > 1 || settings.Reconfigurable)
+            ? OwnHosts.Concat(OtherHosts).FirstOrDefault(IsOnNetwork)
+            : null;
 
     // A plain port on loopback admits nobody from the network.
     private bool HasEquallyOpenPort =>

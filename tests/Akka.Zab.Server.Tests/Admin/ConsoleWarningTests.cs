@@ -25,7 +25,7 @@ public sealed class ConsoleWarningTests
             $$"""
             akka.zab { data-dir = "{{damaged.Parent}}", backup.folder = "{{file}}/not-a-folder" }
             akka.zab.client-port.tls {
-              enabled = on, host = "127.0.0.1", port = 0
+              enabled = on, host = "127.0.0.1", port = 0, client-certificates = none
               certificate { path = "{{file}}", password = {{Authority.Password}} }
             }
             """,

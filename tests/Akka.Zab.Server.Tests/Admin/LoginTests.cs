@@ -99,7 +99,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Theory]
-    [InlineData("akka.zab.client-port.tls.authorities = \"\"")]
+    [InlineData("akka.zab.client-port.tls { authorities = \"\", require-authorities = off }")]
     [InlineData("akka.remote.dot-netty.tcp.ssl.suppress-validation = on")]
     public async Task No_certificate_is_a_login_unless_a_configured_CA_verifies_it(string settings)
     {

@@ -4,6 +4,7 @@ namespace Akka.Zab.Server.Tests.Settings;
 
 public sealed class CertificateCheckTests
 {
+    private const string ClientPort = "akka.zab.client-port.tls { enabled = on, client-certificates = none }";
     private const string Ssl = "akka.remote.dot-netty.tcp.ssl";
 
     [Theory]
@@ -11,20 +12,20 @@ public sealed class CertificateCheckTests
     [InlineData("issuer listed", "", "^$")]
     [InlineData("both listed", "", "^warning .*authorities: .*CN=Issuing.*CN=Root.*$")]
     [InlineData("soon", "", "^warning .*zab.conf, line .* expires in 5 days")]
-    [InlineData("expired", "akka.zab.client-port.tls.enabled = on", "^error .* expired on .*$")]
+    [InlineData("expired", ClientPort, "^error .* expired on .*$")]
     [InlineData("expired", $"{Ssl}.certificate.path = FOLDER", "^error .* expired on ")]
     [InlineData("expired", $"{Ssl}.suppress-validation = on", "^warning .* expired on ")]
     [InlineData("early", "", "certificate.path: .* is not valid before ")]
     [InlineData("elsewhere", "", "^$")]
     [InlineData("elsewhere", $"{Ssl}.validate-certificate-hostname = on", "^warning .* 127.0.0.2, not 127.0.0.1")]
-    [InlineData("elsewhere", "akka.zab.client-port.tls.enabled = on", "^warning .* another host")]
+    [InlineData("elsewhere", ClientPort, "^warning .* another host")]
     [InlineData("elsewhere", "akka.zab.admin { port = 1, secure = on }", "^warning .* another host")]
     [InlineData("foreign", "", "^warning .* is not trusted.*CN=Other")]
     [InlineData("foreign", $"{Ssl}.suppress-validation = on", "^$")]
     [InlineData("server only", "", "^error .*certificate.path: .* lacks clientAuth.*$")]
     [InlineData("server only", $"{Ssl}.suppress-validation = on", "^error .* lacks clientAuth.*$")]
     [InlineData("server only", $"{Ssl}.require-mutual-authentication = off", "^$")]
-    [InlineData("client only", "akka.zab.client-port.tls.enabled = on", "^error .* lacks serverAuth.$")]
+    [InlineData("client only", ClientPort, "^error .* lacks serverAuth.$")]
     public async Task A_certificate_that_others_would_refuse_is_reported(string kind, string more, string expected)
     {
         using var files = new FolderOfFiles();

@@ -71,7 +71,7 @@ public sealed class JoinedPemTests : IDisposable
         var file = _files.Write("zab.conf", $$"""
             akka.zab.server-id = 1
             akka.zab.client-port.tls {
-              enabled = on
+              enabled = on, client-certificates = optional
               certificate { {{Authority.Settings(_cas[0].File(_cas[0].Sign("CN=server")))}} }
               {{key}} = "{{Join("", key == "revoked" ? RevocationList : null).Escaped()}}"
             }

@@ -134,6 +134,29 @@ public sealed class RequiredAccessTests : IDisposable
         Assert.Equal(areRefused, ServerSummary.Of(plan).Any(line => line.Contains("refused")));
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("zab { client-port.tls.client-certificates = optional, acl.required-schemes = [x509] }", true)]
+    [InlineData("zab.client-port.tls.client-certificates = optional", false)]
+    [InlineData("zab.client-port.tls.client-certificates = none", false)]
+    [InlineData("zab.client-port.tls.authorities = ca.pem", false)]
+    [InlineData("zab.client-port.tls.require-authorities = off", false)]
+    [InlineData("remote.dot-netty.tcp.ssl.suppress-validation = on", false)]
+    public void A_demand_for_client_certificates_needs_authorities(string settings, bool isRefused)
+    {
+        var plan = FolderOfFiles.Read(WriteMembers(null, null, $$"""
+            {{Tcp}}.ssl.certificate.path = "{{_files.Write("server.pem", "").Escaped()}}"
+            akka.zab.client-port.tls.enabled = on
+            akka { {{settings}} }
+            """));
+
+        Assert.Equal(isRefused, plan.Exposures.Any(static exposure => exposure.Contains("authorities is empty")));
+    }
+
+    [Fact]
+    public void A_zoo_cfg_needs_no_trust_store() =>
+        Assert.Empty(FolderOfFiles.Read(WriteZooCfg("secureClientPort=2281\nssl.keyStore.location=/k.p12")).Exposures);
+
     private static Finding[] MigrationFindings(string file, string zooCfg) =>
         MigrationCheckCommand.ReadSettings(file, [], zooCfg).Findings;
 

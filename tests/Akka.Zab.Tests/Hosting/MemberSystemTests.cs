@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
 
@@ -10,6 +11,13 @@ namespace Akka.Zab.Tests.Hosting;
 
 public sealed class MemberSystemTests : IDisposable
 {
+    // The only member has a public name, and contacts nobody.
+    private const string OnNetwork = """
+        akka.actor.provider = remote
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, public-hostname = zab1.invalid, public-port = 1 }
+        akka.zab { members = [{ id = 1, address = "zab1.invalid:1" }], reconfig = on, secret = "0123456789abcdef" }
+        """;
+
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -35,6 +43,23 @@ public sealed class MemberSystemTests : IDisposable
         akka.zab.members = [{ id = 1, address = "127.0.0.1:1" }, { id = 2, address = "zab2.invalid:2" }]
         """,
         "akka.zab.secret is empty, and zab2.invalid is not a loopback address");
+
+    [Theory, InlineData("auto"), InlineData("on")]
+    public async Task A_member_that_needs_a_secret_is_refused_without_the_adapter(string requireSecret) =>
+        await Refused($"{OnNetwork}\nakka.zab.require-secret = {requireSecret}", "This member lacks the transport");
+
+    [Theory, InlineData(MemberAdapter.Settings), InlineData("akka.zab.require-secret = off")]
+    public void A_member_on_the_network_is_accepted_with_the_adapter_or_behind_a_firewall(string settings)
+    {
+        using var system = ActorSystem.Create("zab", $"akka.loglevel = OFF\n{OnNetwork}\n{settings}");
+
+        Assert.Null(Record.Exception(
+            () => MemberSystem.Check((ExtendedActorSystem)system, ZabSettings.Read(system.Settings.Config))));
+    }
+
+    [Fact]
+    public async Task A_port_that_would_admit_the_certificates_of_any_CA_is_refused() => await Refused(
+        "akka.zab { members = [], client-port.tls.enabled = on }", "akka.zab.client-port.tls.authorities is empty");
 
     [Theory, InlineData("akka.actor.serialize-messages"), InlineData("akka.actor.serialize-creators")]
     public async Task A_setting_that_serializes_local_objects_is_refused(string key) =>

@@ -149,13 +149,13 @@ public sealed class TlsTests : IDisposable
     public async Task A_certificate_that_is_missing_or_cannot_be_read_is_told_in_one_sentence()
     {
         var none = await Assert.ThrowsAnyAsync<Exception>(() => OneServer.StartAsync(
-            "akka.zab.client-port.tls { enabled = on, host = \"127.0.0.1\", port = 0 }"));
+            "akka.zab.client-port.tls { enabled = on, host = \"127.0.0.1\", port = 0, client-certificates = none }"));
         Assert.Equal(
             "akka.zab.client-port.tls is on, but akka.remote.dot-netty.tcp.ssl.certificate.path is empty.",
             none.GetBaseException().Message);
         var missing = await Assert.ThrowsAnyAsync<Exception>(() => OneServer.StartAsync(
             """
-            akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0 }
+            akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, client-certificates = none }
             akka.remote.dot-netty.tcp.ssl.certificate.path = "/nowhere/server.p12"
             """));
         Assert.StartsWith(

@@ -66,7 +66,7 @@ internal static class SettingsFindings
             var theirs = GivenSettings.Read(new ServerOptions(zooCfg, Data: null, Sets: [], Log: null, UntilInputEnds: false));
             return theirs.Notes.Concat(
                 from setting in Differences.Of(theirs.Settings)
-                where setting.Name != ServerPlan.RequireSecret
+                where setting.Name is not (ServerPlan.RequireSecret or ServerPlan.RequireAuthorities)
                 where !_placement.Contains(setting.Name) && given.Settings.Find(setting.Name.Split('.')) is null
                 select $"{setting.Location}: this corresponds to {setting.Name} = {setting.Value}, which {file} does not set.");
         }
