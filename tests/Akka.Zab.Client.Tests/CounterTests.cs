@@ -115,6 +115,18 @@ public sealed class CounterTests : ClientTestKit
         Assert.Equal(9, await add);
     }
 
+    [Theory, InlineData("7\n"), InlineData("7\r\n"), InlineData("\ufeff7\n")]
+    public async Task A_number_from_a_file_is_read_and_replaced_by_a_compare_and_set(string text)
+    {
+        await ConnectAsync(tracks: true);
+
+        var add = _counter.AddAsync();
+        Expect<GetData>(new DataReply(System.Text.Encoding.UTF8.GetBytes(text), new Stat { Version = 3 }));
+
+        Assert.Equal("8"u8.ToArray(), Expect<SetData>(new StatReply(default)).Data);
+        Assert.Equal(8, await add);
+    }
+
     private static DataReply Number(long value, long modified = Seen, int version = 3) =>
         new(AddToNumber.Format(value), new Stat { Version = version, ModifiedZxid = modified });
 
