@@ -17,24 +17,16 @@ internal sealed class NodeWatch : IDisposable
     /// <param name="onFailure">Receives each failure of a read, which is then repeated.</param>
     public NodeWatch(ZabSessions sessions, string presencePath, string recordPath, Action<Exception> onFailure)
     {
-        FollowAsync(presencePath, state => _presence = state).Forget();
-        FollowAsync(recordPath, state => _record = state).Forget();
+        var policy = new FollowPolicy(FollowScope.Copy, FollowScope.Copy) { Observe = onFailure };
+        var stop = _stop.Token;
+        Task.Run(() => FollowAsync(presencePath, state => _presence = state), stop).Forget();
+        Task.Run(() => FollowAsync(recordPath, state => _record = state), stop).Forget();
 
-        Task FollowAsync(string path, Action<ZnodeState> publish)
+        async Task FollowAsync(string path, Action<ZnodeState> publish)
         {
-            var policy = new RetryPolicy(RetryScope.All)
-            {
-                Observe = onFailure,
-                IsFatal = static failure => failure is ObjectDisposedException,
-            };
-            var stop = _stop.Token;
-            return Task.Run(() => new SessionSource(sessions).RepeatAsync(WatchAsync, policy, stop), stop);
-
-            async Task WatchAsync(ZabClient zab, CancellationToken cancellationToken)
-            {
-                await foreach (var state in zab.WatchDataAsync(path, cancellationToken).ConfigureAwait(false))
-                    publish(state);
-            }
+            var states = new SessionSource(sessions).FollowAsync(
+                (zab, token) => zab.WatchDataAsync(path, rechecks: false, token), policy, stop);
+            await foreach (var state in states.ConfigureAwait(false)) publish(state);
         }
     }
 
