@@ -49,9 +49,13 @@ public sealed record ClusterFault(string Title, int Nodes, Func<FailoverSite, in
         NeedsServers = true,
     };
 
-    public static ClusterFault LossOfServers { get; } = new(
-        "The oldest node loses only the servers", 3,
-        (site, nodes) => SeparateAsync(site, nodes[..1], site.Servers, healthy: nodes[1..]))
+    public static ClusterFault LossOfServers { get; } = new("One node loses only the servers", 3, async (site, nodes) =>
+    {
+        var healthy = await SeparateAsync(site, nodes[..1], site.Servers, healthy: nodes[1..]);
+        // Its actors answer for as long as their leases last.
+        await site.UntilAsync("its actors have stopped", healthy, () => Task.FromResult(!site.RunsActors(nodes[0])));
+        return healthy;
+    })
     {
         NeedsServers = true,
     };

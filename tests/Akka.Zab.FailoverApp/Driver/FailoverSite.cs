@@ -149,6 +149,9 @@ public sealed class FailoverSite(
     /// <summary>True if each actor has answered each of these nodes in the last 2 s.</summary>
     public bool IsServed(int[] nodes) => Events is var events && nodes.All(host => HasAnswers(host, Keys, events));
 
+    /// <summary>True if a singleton or an entity runs on a host.</summary>
+    public bool RunsActors(int host) => Instance.AllOf(Events).Any(one => one.IsRunning && one.Node == _numbers[host]);
+
     public override void Pause(int host)
     {
         Record(host, EventKind.Frozen);
