@@ -36,10 +36,10 @@ internal sealed record Eviction(UniqueAddress Node, EvictionReason Reason)
     public string Explanation => Reason switch
     {
         EvictionReason.Expired => "It was unreachable when its session ended.",
-        EvictionReason.Gone => "It stayed unreachable, and had no session.",
+        EvictionReason.Gone => "It stayed unreachable, and its znode was gone.",
         EvictionReason.NoSession => "It had no session, so it could hold no lease.",
         EvictionReason.BrokenLink => "It had a session, but its link to the evicting node was broken.",
         EvictionReason.Unreachable => "It had a session, but another node could not reach it.",
-        _ => "It had a session, although the cluster had downed it.",
+        _ => "It was downed before its session ended, as by an operator or a restart at its address.",
     };
 }

@@ -38,7 +38,7 @@ internal sealed class Participation(Cluster.Cluster cluster)
         foreach (var (member, folder) in members)
         {
             if (!member.HasRole(ClusterNames.EvictingRole))
-                return $"{member.Address} lacks the role {ClusterNames.EvictingRole}";
+                return $"{member.Address} lacks the role {ClusterNames.EvictingRole}, as earlier releases do";
             if (folder == NoFolder) return $"{member.Address} takes no part in evictions, and its log says why";
             shared ??= folder;
             if (folder is not null && folder != shared) return $"the nodes have their leases in {shared} and {folder}";

@@ -16,14 +16,15 @@ internal static class MembersCommand
         unreachable if the cluster or that server misses its heartbeats. Without a cluster, the list is empty and
         the exit code 0. A chroot has no effect.
 
+        A second table has the last 20 evictions, with their local times. An evicted address is also a member if its
+        node has restarted.
+
         It needs the permission that lists sessions: the role read in akka.zab.admin.roles, or dump in
         akka.zab.four-letter-words. The superuser has that role. By default, so do clients with a certificate, and
         those on a loopback address, as with 'zab dev'. After 'zab init', use admin/env.sh or env.ps1.
 
-        A second table has the last 20 evictions: which node, when in local time, by which node, and why.
-
-        JSON: an array of members with address, roles, status and reachable. Each eviction is a znode with JSON data
-        beside the leases, named evicted@SYSTEM@HOST:PORT#UID.
+        JSON: an array of members with address, roles, status and reachable. It omits the evictions; each is a znode
+        with JSON data, by default /leases/evicted@SYSTEM@HOST:PORT#UID.
         """;
 
     private const string AddDetails = """
