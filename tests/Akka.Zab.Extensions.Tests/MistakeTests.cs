@@ -93,10 +93,16 @@ public sealed class MistakeTests(OneServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_unreadable_key_is_left_out_and_logged()
+    public async Task An_unreadable_key_of_an_optional_configuration_is_left_out_and_logged()
     {
         await _zab.CreateAsync("/config/Secret", [1], acl: Unreadable);
-        _builder.Configuration.AddZab(_root, "/config");
+        _builder.Configuration.AddZab(options =>
+        {
+            options.ConnectionString = _root;
+            options.Path = "/config";
+            options.Optional = true;
+            options.LoadTimeout = Hang.Limit;
+        });
         await StartAsync();
         Assert.Equal(("1", null), (_builder.Configuration["Limit"], _builder.Configuration["Secret"]));
         Assert.True(IsLogged("/config/Secret"));
