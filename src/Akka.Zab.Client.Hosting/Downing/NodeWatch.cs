@@ -25,7 +25,7 @@ internal sealed class NodeWatch : IDisposable
         async Task FollowAsync(string path, Action<ZnodeState> publish)
         {
             var states = new SessionSource(sessions).FollowAsync(
-                (zab, token) => zab.WatchDataAsync(path, rechecks: false, token), policy, stop);
+                (zab, token) => zab.WatchZnodeAsync(path, rechecks: false, token), policy, stop);
             await foreach (var state in states.ConfigureAwait(false)) publish(state);
         }
     }

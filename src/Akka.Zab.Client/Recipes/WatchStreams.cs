@@ -29,10 +29,10 @@ public static class WatchStreams
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public static IAsyncEnumerable<ZnodeState> WatchDataAsync(
         this ZabClient zab, string path, CancellationToken cancellation = default) =>
-        zab.WatchDataAsync(path, rechecks: true, cancellation);
+        zab.WatchZnodeAsync(path, rechecks: true, cancellation);
 
     /// <summary>Yields the states of a znode. A recipe's own znode needs no <see cref="Recheck"/>.</summary>
-    internal static async IAsyncEnumerable<ZnodeState> WatchDataAsync(
+    internal static async IAsyncEnumerable<ZnodeState> WatchZnodeAsync(
         this ZabClient zab, string path, bool rechecks, [EnumeratorCancellation] CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(zab);

@@ -67,7 +67,7 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
 
     private async Task FollowAsync(PartitionSession session, Action<Exception> fail, CancellationToken term)
     {
-        var assignments = session.Zab.WatchDataAsync(settings.Assignment, rechecks: false, term);
+        var assignments = session.Zab.WatchZnodeAsync(settings.Assignment, rechecks: false, term);
         await foreach (var stored in assignments.ConfigureAwait(false))
         {
             // The work continues while the coordinator restores a damaged assignment.
