@@ -47,5 +47,6 @@ internal sealed record SingletonNode(string Name, string Path, Address Self, Fun
     /// <inheritdoc cref="FindObstacle"/>
     public string ExplainSilence(string? leader) => FindObstacle(leader) ?? (Self.HasLocalScope
         ? $"The leader is another process, or its instance cannot start. {NeedsRemoting}"
-        : $"The leader {leader} does not answer. Check the connection to it, and read its log.");
+        : $"The leader {leader} does not answer. Unless it is handing over, check the connection to it, and read "
+            + "its log.");
 }

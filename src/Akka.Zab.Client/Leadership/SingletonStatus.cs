@@ -101,5 +101,6 @@ internal sealed class SingletonStatus(SingletonNode node)
     }
 
     private string DescribeRecovery() =>
-        $"The singleton {node.Path} has not recovered its events. Check its journal, and read the log of {Leader}.";
+        $"The singleton {node.Path} has not recovered its events yet. If that lasts, check its journal, and read the "
+        + $"log of {Leader}.";
 }
