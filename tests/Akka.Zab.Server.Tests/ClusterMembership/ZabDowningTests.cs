@@ -58,10 +58,12 @@ public sealed class ZabDowningTests : IAsyncLifetime
         await HostedApplication.UntilAsync(() => second.Node.State.Unreachable.Count == 1);
         Assert.Equal(before, await TokensAsync(second));
         Assert.Equal(MemberStatus.Up, second.Node.State.Unreachable.Single().Status);
+        var recordPath = EvictionSite.PathOf(first, "evicted");
         await first.System.Terminate();
 
-        await second.LogsAsync("It was unreachable when its session ended.");
         var after = await TokensAsync(third);
+        var record = EvictionRecord.Parse((await _zab.GetDataAsync(recordPath)).Data);
+        Assert.Equal("It was unreachable when its session ended.", record?.Reason);
         Assert.True(after.Singleton > before.Singleton && after.Entity > before.Entity, $"{before}, then {after}");
         await second.HasNodesAsync(3);
         Assert.Equal(HealthStatus.Healthy, (await second.CheckHealthAsync("zab-lease")).Status);
