@@ -24,10 +24,10 @@ internal sealed class CutLink(bool recoversWrites = true) : IAsyncDisposable
     /// <summary>Cuts the link when that many more requests are sent. The server still gets the last one.</summary>
     public void CutAt(int request)
     {
-        var number = _relay.Requests + request;
-        _relay.OnRequest = sent =>
+        // The callback counts by itself, because a recipe's background request can arrive before it is set.
+        _relay.OnRequest = _ =>
         {
-            if (sent == number) _proxy.Become(Fault.Reset);
+            if (Interlocked.Decrement(ref request) == 0) _proxy.Become(Fault.Reset);
         };
     }
 
