@@ -24,6 +24,7 @@ internal static class TestServices
         Outputs = new OutputBudget(),
         Clients = new ClientDirectory(1, time, new ExpiryLog(NoLogger.Instance, time), hasAuthors: true),
         Queries = new(archive: null, ActorRefs.Nobody, denyOpen: false, memory: 1 << 30, NoLogger.Instance),
+        ListSeedNodes = static () => GetSeedNodes.ToReply([]),
         ListAkkaMembers = static _ => new ErrorReply(ZabError.Unimplemented),
         CreateSlowWrites = () => new(TimeSpan.MaxValue, MemberMetrics.None.Stages, new(NoLogger.Instance, time), time),
         FillRandom = (random ?? new Random(1)).NextBytes,

@@ -34,6 +34,7 @@ internal static class OperationNames
         TransferLeadership => "transferLeadership",
         ReadBackup => "readBackup",
         GetAkkaMembers => "getAkkaMembers",
+        GetSeedNodes => "getSeedNodes",
         ReadHistory => "readHistory",
         CloseSession => "closeSession",
         _ => "other",

@@ -73,6 +73,7 @@ internal static class WireRequests
         ReadBackup => OpCode.ReadBackup,
         GetResults => OpCode.GetResults,
         GetAkkaMembers => OpCode.GetAkkaMembers,
+        GetSeedNodes => OpCode.GetSeedNodes,
         ReadHistory => OpCode.ReadHistory,
         IExtendedWrite write => ExtendedWriteCodec.CodeOf(write),
         _ => OpCode.Error,

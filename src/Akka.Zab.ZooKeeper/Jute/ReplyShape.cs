@@ -89,7 +89,7 @@ internal static class ReplyShapes
         OpCode.GetChildren2 => ReplyShape.ChildrenAndStat,
         OpCode.GetChildrenPage => ReplyShape.ChildrenPage,
         OpCode.ReadBackup => ReplyShape.Backup,
-        OpCode.ReadHistory or OpCode.GetResults or OpCode.GetAkkaMembers => ReplyShape.Piece,
+        OpCode.ReadHistory or OpCode.GetResults or OpCode.GetAkkaMembers or OpCode.GetSeedNodes => ReplyShape.Piece,
         OpCode.GetAcl => ReplyShape.Acl,
         OpCode.GetEphemerals => ReplyShape.Paths,
         OpCode.GetAllChildrenNumber => ReplyShape.Count,

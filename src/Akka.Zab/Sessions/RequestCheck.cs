@@ -30,7 +30,7 @@ internal static class RequestCheck
         AddAuth auth => auth.Scheme is null || auth.Credentials is null ? ZabError.MarshallingError : ZabError.Ok,
         SaslLogin login => login.Token is null ? ZabError.MarshallingError : ZabError.Ok,
         ReadHistory read => read.Arguments is null ? ZabError.MarshallingError : ZabError.Ok,
-        Ping or WhoAmI or ReadBackup or GetAkkaMembers => ZabError.Ok,
+        Ping or WhoAmI or ReadBackup or GetAkkaMembers or GetSeedNodes => ZabError.Ok,
         Refused refused => refused.Error,
         _ => ZabError.MarshallingError,
     };

@@ -16,6 +16,7 @@ internal sealed record SessionServices
     public required ClientDirectory Clients { get; init; }
     public required HistoryQueries Queries { get; init; }
     public required Func<Tree.Identities, Reply> ListAkkaMembers { get; init; }
+    public required Func<Reply> ListSeedNodes { get; init; }
     public required Func<SlowWrites> CreateSlowWrites { get; init; }
 
     /// <summary>Fills in unpredictable bytes for secrets and connection numbers.</summary>

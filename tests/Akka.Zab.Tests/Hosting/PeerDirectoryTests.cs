@@ -43,6 +43,17 @@ public sealed class PeerDirectoryTests : IDisposable
     }
 
     [Fact]
+    public void The_seed_nodes_of_a_copy_are_its_own_present_members()
+    {
+        var directory = Start(Copy, Original);
+        Assert.Equal([22, 23], directory.Members.Select(static address => address.Port!.Value % 100).Order());
+
+        directory.Update(Configuration([21, 22]));
+
+        Assert.Equal(22, Assert.Single(directory.Members).Port % 100);
+    }
+
+    [Fact]
     public void The_copy_of_a_server_that_is_no_member_stays_apart() =>
         Assert.Equal([22, 23], Contacts(Start(Copy, [[12, 13]])));
 

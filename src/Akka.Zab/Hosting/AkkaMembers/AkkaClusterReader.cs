@@ -18,6 +18,9 @@ internal sealed class AkkaClusterReader(ActorSystem system)
     /// <summary>The latest evictions, the newest first. Only <c>zab server</c> lists them.</summary>
     public IReadOnlyList<EvictedNode> Evictions { get; set; } = [];
 
+    /// <summary>True if this server has a cluster provider, but its settings let it join no cluster.</summary>
+    public bool StaysOut { get; set; }
+
     public static AkkaClusterReader Of(ActorSystem system) => BySystem.GetValue(system, static key => new(key));
 
     /// <summary>
@@ -49,4 +52,11 @@ internal sealed class AkkaClusterReader(ActorSystem system)
             [.. Read().Select(static member => member.ToJson()), .. Evictions.Select(static node => node.ToJson())]);
         return new PieceReply(Encoding.UTF8.GetBytes(entries.ToJsonString()), More: false);
     }
+
+    /// <summary>Answers a client's <see cref="GetSeedNodes"/>.</summary>
+    /// <param name="others">The addresses of the ensemble's other members.</param>
+    public Reply ListSeedNodes(IEnumerable<Address> others) => GetSeedNodes.ToReply(
+        ((ExtendedActorSystem)system).Provider is IClusterActorRefProvider provider && !StaysOut
+            ? others.Prepend(provider.DefaultAddress)
+            : []);
 }
