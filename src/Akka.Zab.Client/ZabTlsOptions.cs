@@ -44,6 +44,8 @@ public sealed class ZabTlsOptions : SslClientAuthenticationOptions
         _policy.CustomTrustStore.AddRange(_initial.Authorities);
     }
 
+    internal TlsFileNames? FileNames => _files.Names;
+
     /// <summary>Puts the files' content into one connection's copy. Returns why a file is unusable, or null.</summary>
     internal string? Renew(SslClientAuthenticationOptions copy)
     {

@@ -96,7 +96,7 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         _isWriting = false;
         _planner.OnRecorded(written.Evictions);
         // Without the servers as seed nodes, only its record keeps a returning node from becoming a second cluster.
-        var hasSeedNodes = SeedNodeSettings.ServersOf(Context.System.Settings.Config).Count > 0;
+        var hasSeedNodes = SeedNodeSettings.JoinsServers(Context.System.Settings.Config);
         if (hasSeedNodes && written.Evictions is [var first, ..])
             _znodes.DeleteOldRecordsAsync(first.Node, RecordLifetime).Forget();
     }

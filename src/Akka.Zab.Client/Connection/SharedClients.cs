@@ -7,7 +7,8 @@ namespace Akka.Zab.Client;
 
 /// <summary>
 /// The sessions of what an actor system's configuration names, leases and discovery: one for all that name the same
-/// servers. They are closed when the actor system shuts down, in order or not.
+/// servers and session timeout. They are closed when the actor system shuts down, in order or not, except for those of
+/// a <see cref="HostClient"/>.
 /// </summary>
 internal sealed class SharedClients : IExtension
 {
@@ -41,6 +42,7 @@ internal sealed class SharedClients : IExtension
         var servers = section.HasPath("servers") ? section.GetStringList("servers") : [];
         if (connect.Length == 0 && servers.Count == 0)
         {
+            if (HostClient.Of(_system) is { } host) return SessionsOf(host, options.SessionTimeout);
             if (settings.OverTheWire) connect = string.Join(',', settings.Servers);
             else servers = [.. settings.Servers];
         }
@@ -51,14 +53,29 @@ internal sealed class SharedClients : IExtension
             : _sessions.GetOrAdd(
                 (string.Join(' ', servers), options.SessionTimeout),
                 _ => Create(cancellation => ZabClient.ConnectAsync(_system, servers, options, cancellation)));
-
-        static ZabSessions Create(Func<CancellationToken, Task<ZabClient>> open) =>
-            new(open) { WarnsOnStandardError = false };
     }
 
     /// <summary>Returns the session timeout that a section's sessions ask for.</summary>
     public TimeSpan SessionTimeoutOf(Config section) =>
         section.GetTimeSpan("session-timeout", Settings.Options.SessionTimeout);
+
+    private static ZabSessions Create(Func<CancellationToken, Task<ZabClient>> open) =>
+        new(open) { WarnsOnStandardError = false };
+
+    private ZabSessions SessionsOf(HostClient host, TimeSpan timeout)
+    {
+        return timeout == Settings.Options.SessionTimeout
+            ? host.Sessions
+            : _sessions.GetOrAdd(("", timeout), _ => Create(ConnectAsync));
+
+        // The host's options can be reloaded, as for a new password.
+        Task<ZabClient> ConnectAsync(CancellationToken cancellationToken)
+        {
+            var current = ZabClientSettings.Of(_system);
+            var options = current.Options with { SessionTimeout = timeout };
+            return ZabClient.ConnectWithAsync(current with { Options = options }, _system, cancellationToken);
+        }
+    }
 
     private Task CloseAsync() => Task.WhenAll(_sessions.Values.Select(static client => client.DisposeAsync().AsTask()));
 }

@@ -25,9 +25,10 @@ internal static class SystemClients
             TaskScheduler.Default);
     }
 
-    /// <summary>Returns the live clients, oldest first.</summary>
+    /// <summary>Returns the live clients, including the one that it shares with its host.</summary>
     public static List<ZabClient> Of(ActorSystem system)
     {
+        if (HostClient.Of(system)?.Sessions.Current is { } shared) Add(system, shared);
         var clients = Clients.GetOrCreateValue(system);
         lock (clients) return clients.FindAll(ZabSessions.IsAlive);
     }

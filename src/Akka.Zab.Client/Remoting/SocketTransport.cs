@@ -48,6 +48,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         System = system;
         Running.AddOrUpdate(system, this);
+        config = TransportSetup.Apply(system, config);
         Config = config;
         _settings = TransportSettings.Read(config);
         var log = Logging.GetLogger(system, this);

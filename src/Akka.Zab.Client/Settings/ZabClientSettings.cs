@@ -26,11 +26,15 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
     public static Config Reference { get; } = ConfigurationFactory.FromResource(
         "Akka.Zab.Client.reference.conf", typeof(ZabClientSettings).Assembly);
 
-    /// <summary>The connection of an actor system: its HOCON, then its options in code, then a redirect.</summary>
+    /// <summary>
+    /// The connection of an actor system: its host's, or else its HOCON and then its options in code. A redirect comes
+    /// last.
+    /// </summary>
     /// <exception cref="ConfigurationException">A setting is invalid.</exception>
     public static ZabClientSettings Of(ActorSystem system)
     {
         var redirect = ClientRedirect.Find(system);
+        if (HostClient.Of(system)?.ReadSettings() is { } ofHost) return redirect?.Apply(ofHost.Options) ?? ofHost;
         // A test's machine need not have the certificate files.
         var settings = Read(system.Settings.Config, skipTls: redirect is not null, system);
         var setup = system.Settings.Setup.Get<ClientOptionsSetup>();
@@ -179,6 +183,4 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
                 ($"{Path}.tls.authorities", of.Authorities), ($"{Path}.tls.certificate", of.Certificate), of.Password));
         return new ZabTlsOptions(files) { TargetHost = host.Length == 0 ? null : host };
     }
-
-    private sealed record TlsFileNames(string Authorities, string Certificate, string Password);
 }

@@ -12,6 +12,9 @@ namespace Akka.Zab.Client.Transport;
 internal sealed record ClientTlsContent(
     X509Certificate2Collection? Authorities, SslStreamCertificateContext? Certificate, string? Problem = null);
 
+/// <summary>The paths of a client's TLS files, and the certificate's password. Each is empty if it is unset.</summary>
+internal sealed record TlsFileNames(string Authorities, string Certificate, string Password);
+
 /// <summary>
 /// Follows the renewals of a client's CAs and certificate. Only the first read, in the constructor, throws: a file that
 /// is being replaced must not fail a connection that its earlier version would allow.
@@ -24,6 +27,9 @@ internal sealed class ClientTlsFiles(
     Func<string?>? warning = null)
 {
     private readonly Lock _lock = new();
+
+    /// <summary>Null unless the files were opened by their paths.</summary>
+    public TlsFileNames? Names { get; private init; }
 
     /// <summary>The result of the last read.</summary>
     public ClientTlsContent Last { get; private set; } =
@@ -38,7 +44,10 @@ internal sealed class ClientTlsFiles(
         return new ClientTlsFiles(
             Reader(authorities.Key, authorities.Path, CertificateFiles.Authorities, text => warning = text),
             Reader(certificate.Key, certificate.Path, content => CertificateFiles.Client(content, password)),
-            () => warning);
+            () => warning)
+        {
+            Names = new TlsFileNames(authorities.Path ?? "", certificate.Path ?? "", password ?? ""),
+        };
     }
 
     /// <summary>Reads the files again.</summary>

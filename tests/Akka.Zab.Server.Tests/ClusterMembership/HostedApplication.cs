@@ -20,6 +20,8 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public ActorSystem System { get; } = host.Services.GetRequiredService<ActorSystem>();
 
+    public IServiceProvider Services => host.Services;
+
     public Cluster.Cluster Node => Cluster.Cluster.Get(System);
 
     /// <summary>
