@@ -6,6 +6,7 @@ using Akka.Remote.Hosting;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Hosting;
 using Akka.Zab.Sample.Demo;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -14,38 +15,36 @@ namespace Akka.Zab.Sample;
 /// <summary>One process of the application.</summary>
 internal static class Node
 {
-    private const string Tls = """
-        akka.remote.dot-netty.tcp {
-          transport-class = "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"
-          enable-ssl = true
-          ssl { certificate.path = "clients/orders.pem", authorities = "clients/ca.pem" }
-        }
-        """;
-
     /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
-    /// <param name="address">This node's host.</param>
+    /// <param name="host">This node's host.</param>
     /// <param name="port">This node's Akka.Remote port.</param>
-    /// <param name="servers">The servers' Akka.Remote ports, such as <c>zab1:4051,zab2:4051,zab3:4051</c>.</param>
+    /// <param name="servers">The servers' client ports, such as <c>zab1:2281,zab2:2281,zab3:2281</c>.</param>
     /// <param name="folder">The folder that <c>zab init</c> wrote.</param>
     /// <param name="timers">HOCON that shortens the cluster's timers.</param>
-    public static async Task RunAsync(string address, int port, string servers, string folder, string timers)
+    public static async Task RunAsync(string host, int port, string servers, string folder, string timers)
     {
         Environment.CurrentDirectory = folder;
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine(
+        [
+            $"Zab:ConnectionString={servers}", "Zab:Tls=true", "Zab:TlsAuthorities=clients/ca.pem",
+            "Zab:TlsCertificate=clients/orders.pem",
+        ]);
+        builder.Services.AddZabClient(builder.Configuration.GetSection("Zab"));
         builder.Services.AddAkka("orders", akka =>
         {
-            akka.AddHocon($"{Tls}\n{DemoSettings.FewerThreads}\n{timers}", HoconAddMode.Prepend);
-            Configure(akka, address, port, servers);
+            akka.AddHocon($"{DemoSettings.FewerThreads}\n{timers}", HoconAddMode.Prepend);
+            Configure(akka, host, port);
         });
-        using var host = builder.Build();
-        DemoSettings.StopWhenInputEnds(host.Services.GetRequiredService<IHostApplicationLifetime>());
-        await host.RunAsync();
+        using var application = builder.Build();
+        DemoSettings.StopWhenInputEnds(application.Services.GetRequiredService<IHostApplicationLifetime>());
+        await application.RunAsync();
     }
 
-    private static void Configure(AkkaConfigurationBuilder akka, string host, int port, string servers)
+    private static void Configure(AkkaConfigurationBuilder akka, string host, int port)
     {
-        akka.WithRemoting(host, port)    // "127.0.0.1", 0
-            .WithZabSeedNodes(servers)   // "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053"
+        akka.WithRemoting(host, port)
+            .WithZabSeedNodes()
             .WithZabSingleton<Billing>("billing", term => Props.Create(() => new Billing(term.FencingToken)));
 
         akka.WithShardRegion<Account>(

@@ -61,7 +61,7 @@ public sealed class LocalDeployment(string zab) : IAsyncDisposable
     {
         _nodes[number] = ZabProcess.StartProgram(
             Command.DotNetHost, typeof(Node).Assembly.Location,
-            "node", $"{_akkaPort + Size + number - 1}", AddressesFrom(_akkaPort), Folder, Host, DemoSettings.Node);
+            "node", $"{_akkaPort + Size + number - 1}", AddressesFrom(_clientPort), Folder, Host, DemoSettings.Node);
         _started.Add(($"node {number}", _nodes[number]));
     }
 

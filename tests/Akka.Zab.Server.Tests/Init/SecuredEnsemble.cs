@@ -72,6 +72,16 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
         foreach (var words in commands) await RunAsync(words[1..]);
     }
 
+    /// <summary>Takes the printed step for an application, and returns its printed variables as NAME=VALUE.</summary>
+    public async Task<string[]> PrepareApplicationAsync()
+    {
+        var lines = Instructions.Split('\n');
+        await RunAsync(lines.Single(static line => line.Contains("zab create")).Trim().Split(' ')[1..]);
+        var printed = lines.Where(static line => line.Contains("Zab__"));
+        var unquoted = await new Command("sh", "-c", $"printf '%s\\n' {string.Concat(printed)}").OutputAsync();
+        return unquoted.TrimEnd().Split('\n');
+    }
+
     /// <summary>Runs a command as the superuser, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] words)
     {

@@ -22,12 +22,9 @@ public sealed class HostAdviceTests
         await using var production = new SecuredEnsemble();
         await production.StartAsync();
         await production.CloseRootAsync();
-        var lines = production.Instructions.Split('\n');
-        await production.RunAsync(lines.Single(static line => line.Contains("zab create")).Trim().Split(' ')[1..]);
-        var printed = lines.Where(static line => line.Contains("Zab__"));
-        var unquoted = await new Command("sh", "-c", $"printf '%s\\n' {string.Concat(printed)}").OutputAsync();
+        var printed = await production.PrepareApplicationAsync();
 
-        await CallByNameAsync(unquoted.Replace("Zab__", "Zab:").TrimEnd().Split('\n'));
+        await CallByNameAsync([.. printed.Select(static variable => variable.Replace("Zab__", "Zab:"))]);
     }
 
     [Fact]

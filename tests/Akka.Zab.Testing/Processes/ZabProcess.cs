@@ -51,6 +51,9 @@ public sealed class ZabProcess : IAsyncDisposable
 
     public static ZabProcess Start(params string[] arguments) => new(CommandFor(arguments));
 
+    /// <summary>Starts any program as it is.</summary>
+    public static ZabProcess StartCommand(Command command) => new(command);
+
     /// <summary>Starts <c>zab</c> with additional environment variables.</summary>
     public static ZabProcess StartWith(IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
         new(CommandFor(arguments).With(environment));

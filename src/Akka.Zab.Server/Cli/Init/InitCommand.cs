@@ -115,7 +115,7 @@ internal sealed class InitCommand
             applications  need their certificate and ca.pem from {pathOf("clients")}
             CA            {pathOf("ca/ca.key")} can issue any identity: keep it safe, and off the servers
             """;
-        if (plan.Clients is not [var client, ..]) yield break;
+        var client = plan.Clients.FirstOrDefault(name => name == plan.SeedNodesFor) ?? plan.Clients[0];
         var servers = string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client)));
         yield return $"""
 
@@ -127,5 +127,7 @@ internal sealed class InitCommand
               Zab__TlsAuthorities={TerminalText.ShellWord(Path.Combine(plan.Folder, "clients", "ca.pem"))}
               Zab__TlsCertificate={TerminalText.ShellWord(Path.Combine(plan.Folder, "clients", $"{client}.pem"))}
             """;
+        if (plan.SeedNodesFor is { } system)
+            yield return $"Its actor system {system} then joins with AddZabClient and WithZabSeedNodes().";
     }
 }
