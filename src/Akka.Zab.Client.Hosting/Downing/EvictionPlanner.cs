@@ -5,6 +5,9 @@ namespace Akka.Zab.Hosting;
 /// <summary>Times the faults in one node's successive views, and applies the rules to them. It does no I/O.</summary>
 internal sealed class EvictionPlanner(EvictionRules rules)
 {
+    /// <summary>The longest time between two views that is never a pause: a few of the actor's ticks.</summary>
+    private static readonly TimeSpan UsualGap = TimeSpan.FromSeconds(1);
+
     private readonly FaultTimes _unreachable = new();
     private readonly FaultTimes _missing = new();
     private readonly FaultTimes _broken = new();
@@ -18,7 +21,8 @@ internal sealed class EvictionPlanner(EvictionRules rules)
     public Eviction[] Observe(ClusterView view, TimeSpan now)
     {
         // A paused process has not seen what happened meanwhile.
-        var isContinuous = now - _observedAt <= rules.StableAfter / 4;
+        var gap = now - _observedAt;
+        var isContinuous = gap <= UsualGap || gap <= rules.StableAfter / 4;
         if (!view.IsConnected || !isContinuous) _connectedAt = now;
         _observedAt = now;
         var links = BrokenLinks(view);

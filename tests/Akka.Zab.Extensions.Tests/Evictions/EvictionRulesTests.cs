@@ -77,6 +77,17 @@ public sealed class EvictionRulesTests
         Assert.Equal(50, times.First(at => planner.Observe(View(Crashed), TimeSpan.FromSeconds(at)).Length > 0));
     }
 
+    [Fact]
+    public void The_time_between_two_ticks_is_no_pause_however_short_stable_after_is()
+    {
+        var planner = new EvictionPlanner(new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10)));
+        var times = Enumerable.Range(0, 100).Select(static tick => tick * TimeSpan.FromMilliseconds(260));
+
+        var evictedAt = times.FirstOrDefault(at => planner.Observe(View(Crashed), at).Length > 0);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(1040), evictedAt);
+    }
+
     private static UniqueAddress Node(int id) => new(new Address("akka.tcp", "orders", "node", id + 1), id);
 
     private static ClusterView View(params ClusterView.Peer[] peers) =>
