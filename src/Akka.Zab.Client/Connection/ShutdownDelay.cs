@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -19,6 +21,9 @@ internal sealed class ShutdownDelay : IExtension
     // Long enough to send a last request, which the server executes also if nobody waits for the answer.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
 
+    private static readonly ConditionalWeakTable<ActorSystem, ShutdownDelay> BySystem = [];
+
+    private readonly TaskCompletionSource _givenUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Stopwatch _waited = new();
     private readonly ConcurrentDictionary<Func<Task>, bool> _drains = new();
     private readonly ConcurrentQueue<Func<Task>> _closes = new();
@@ -29,6 +34,7 @@ internal sealed class ShutdownDelay : IExtension
     private ShutdownDelay(ExtendedActorSystem system)
     {
         (_system, _shutdown) = (system, CoordinatedShutdown.Get(system));
+        BySystem.AddOrUpdate(system, this);
         _shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-close-sessions", async () =>
         {
             if (WaitsForActors) StartActor();
@@ -36,6 +42,9 @@ internal sealed class ShutdownDelay : IExtension
             return Done.Instance;
         });
     }
+
+    /// <summary>The actor systems of this process that have had clients, for a test's ensemble.</summary>
+    public static IEnumerable<ActorSystem> Systems => BySystem.Select(static entry => entry.Key);
 
     /// <summary>How long the shutdown may wait for writes, releases and closes together.</summary>
     public TimeSpan Limit { get; set; } = TimeSpan.FromSeconds(3);
@@ -75,6 +84,9 @@ internal sealed class ShutdownDelay : IExtension
     /// <summary>Adds a session that a coordinated shutdown closes after the drains.</summary>
     public void AddClose(Func<Task> close) => _closes.Enqueue(close);
 
+    /// <summary>Ends the present and all later waits, because a test knows that no server will answer.</summary>
+    public void GiveUp() => _givenUp.TrySetResult();
+
     /// <summary>Makes the drains run also if the actor system terminates without the coordinated shutdown.</summary>
     public void CoverDirectTermination()
     {
@@ -110,7 +122,9 @@ internal sealed class ShutdownDelay : IExtension
         // A session is closed also if the writes of another have used up the limit.
         var limit = Limit - Waited > Grace ? Limit - Waited : Grace;
         _waited.Start();
-        await Task.WhenAll(steps.Select(static step => Task.Run(step))).WaitAsync(limit)
+        var all = Task.WhenAll(steps.Select(static step => Task.Run(step)));
+        all.Forget();
+        await ((Task)Task.WhenAny(all, _givenUp.Task)).WaitAsync(limit)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _waited.Stop();
     }

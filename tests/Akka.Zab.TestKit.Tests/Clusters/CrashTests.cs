@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Hosting;
+using Akka.Zab.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.TestKit.Tests.Clusters;
+
+/// <summary>A test crashes one of three hosts.</summary>
+[Trait("Tier", "System")]
+public sealed class CrashTests : ActorTest
+{
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Singletons_with_a_backlog_and_shards_move_without_an_overlap(bool isEarly)
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble)
+        {
+            Backlog = 20,
+            Configure = isEarly ? static akka => akka.WithZabDowning() : null,
+        };
+        await app.StartThreeAsync();
+        var zab = await ensemble.ConnectAsync();
+        var sessions = ensemble.ClientsOf(app.SystemOf(0)).Select(static client => client.SessionId).ToList();
+
+        await ensemble.CrashAsync(app[0]);
+
+        Assert.True(app.SystemOf(0).WhenTerminated.IsCompleted);
+        Assert.NotEmpty(sessions);
+        foreach (var session in sessions)
+            await Assert.ThrowsAsync<InvalidOperationException>(() => ensemble.ExpireSessionAsync(session));
+        await ensemble.WaitForClusterAsync();
+        Assert.DoesNotContain(0, await app.AskAllAsync(2));
+        Assert.Empty(app.Instances.Overlaps);
+        var crashed = Cluster.Cluster.Get(app.SystemOf(0)).SelfUniqueAddress;
+        var leases = await zab.GetChildrenAsync("/leases");
+        Assert.Equal(
+            [$"evicted@{crashed.Address.HostPort()}#{crashed.Uid}"],
+            leases.Names.Where(static name => name.StartsWith("evicted@", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task The_host_does_not_leave_and_runs_no_shutdown_task()
+    {
+        ConcurrentQueue<string> hooks = [];
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble)
+        {
+            AddServices = services => services.AddHostedService(_ => new Service(hooks)),
+        };
+        await app.StartThreeAsync();
+        var shutdown = CoordinatedShutdown.Get(app.SystemOf(0));
+        string[] phases = [CoordinatedShutdown.PhaseServiceStop, CoordinatedShutdown.PhaseActorSystemTerminate];
+        foreach (var phase in phases) shutdown.AddTask(phase, "hook", () => Record(phase));
+        var observer = CreateTestProbe(app.SystemOf(1));
+        Cluster.Cluster.Get(app.SystemOf(1)).Subscribe(observer, typeof(ClusterEvent.MemberRemoved));
+        await observer.ExpectMsgAsync<ClusterEvent.CurrentClusterState>(Hang.Limit);
+
+        await ensemble.CrashAsync(app[0]);
+
+        Assert.True(app[0].GetServices<IHostedService>().OfType<Service>().Single().ExecuteTask!.IsCompleted);
+        var removed = await observer.ExpectMsgAsync<ClusterEvent.MemberRemoved>(Hang.Limit);
+        Assert.Equal(MemberStatus.Down, removed.PreviousStatus);
+        Assert.Empty(hooks);
+
+        Task<Done> Record(string phase)
+        {
+            hooks.Enqueue(phase);
+            return Task.FromResult(Done.Instance);
+        }
+    }
+
+    [Fact]
+    public async Task A_crash_right_after_the_start_is_resolved_and_a_new_host_joins()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble);
+        await app.StartAsync();
+        await app.StartAsync();
+
+        await ensemble.CrashAsync(app[0]);
+        await ensemble.CrashAsync(app[0]);
+        ensemble.Heal();
+        await app.StartAsync();
+
+        await ensemble.WaitForClusterAsync();
+        Assert.Equal(2, Cluster.Cluster.Get(app.SystemOf(2)).State.Members.Count);
+        Assert.DoesNotContain(0, await app.AskAllAsync(2));
+    }
+
+    [Fact]
+    public async Task A_host_can_crash_during_an_outage_of_the_servers()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble);
+        await app.StartThreeAsync();
+        await ensemble.StopAsync(1);
+
+        await ensemble.CrashAsync(app[0]);
+
+        await ensemble.RestartAsync(1);
+        await ensemble.WaitForClusterAsync();
+        Assert.DoesNotContain(0, await app.AskAllAsync(2));
+        Assert.Empty(app.Instances.Overlaps);
+    }
+
+    private sealed class Service(ConcurrentQueue<string> hooks) : BackgroundService
+    {
+        public override Task StopAsync(CancellationToken cancellationToken)
+        {
+            hooks.Enqueue(nameof(StopAsync));
+            return base.StopAsync(cancellationToken);
+        }
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            Task.Delay(Timeout.Infinite, stoppingToken);
+    }
+}
