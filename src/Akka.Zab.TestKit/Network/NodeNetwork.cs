@@ -49,7 +49,7 @@ internal sealed class NodeNetwork
         lock (_lock) return !_isolated.Contains(node) && !_crashed.Contains(node);
     }
 
-    /// <summary>True if a fault keeps a node from an address. Only a crash affects addresses of other systems.</summary>
+    /// <summary>True if a fault keeps a node from an address. Only a crash affects foreign addresses.</summary>
     public bool IsCut(ActorSystem from, Address to)
     {
         lock (_lock)

@@ -26,6 +26,9 @@ internal sealed class Application(TestEnsemble ensemble) : IAsyncDisposable
     /// <summary>The number of jobs that always wait for each singleton.</summary>
     public int Backlog { get; init; }
 
+    /// <summary>True to list the seed nodes, which gives the actor system sessions of its own.</summary>
+    public bool NamesServers { get; init; }
+
     public ShardOptions Shards { get; init; } = new() { StateStoreMode = StateStoreMode.DData };
 
     public Action<AkkaConfigurationBuilder>? Configure { get; init; }
@@ -55,8 +58,8 @@ internal sealed class Application(TestEnsemble ensemble) : IAsyncDisposable
         builder.Services.AddAkka("orders", akka =>
         {
             akka.AddHocon("akka { loglevel = OFF, logger-startup-timeout = 5m }", HoconAddMode.Prepend)
-                .WithRemoting("127.0.0.1", 0)
-                .WithZabSeedNodes("127.0.0.1:1")
+                .WithRemoting("127.0.0.1", 0);
+            (NamesServers ? akka.WithZabSeedNodes("127.0.0.1:1") : akka.WithZabSeedNodes())
                 .WithZabSingleton<FencedKey>(Fenced, term => PropsOf(Fenced, number, term.FencingToken, Backlog))
                 .WithSingleton<LeasedKey>(Leased, PropsOf(Leased, number, null, Backlog))
                 .WithShardRegion<Worker>("entities", id => PropsOf(id, number, null, 0), new ShardPerEntity(), Shards);

@@ -12,14 +12,20 @@ namespace Akka.Zab.TestKit.Tests.Clusters;
 [Trait("Tier", "System")]
 public sealed class CrashTests : ActorTest
 {
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Singletons_with_a_backlog_and_shards_move_without_an_overlap(bool isEarly)
+    [Theory, InlineData("one session"), InlineData("a session for leases"), InlineData("listed servers, early downing")]
+    public async Task Singletons_with_a_backlog_and_shards_move_without_an_overlap(string setUp)
     {
         await using var ensemble = await TestEnsemble.StartAsync();
         await using var app = new Application(ensemble)
         {
             Backlog = 20,
-            Configure = isEarly ? static akka => akka.WithZabDowning() : null,
+            NamesServers = setUp == "listed servers, early downing",
+            Configure = akka => _ = setUp switch
+            {
+                "one session" => akka,
+                "a session for leases" => akka.AddHocon("akka.zab-lease.session-timeout = 30m", HoconAddMode.Prepend),
+                _ => akka.WithZabDowning(),
+            },
         };
         await app.StartThreeAsync();
         var zab = await ensemble.ConnectAsync();
@@ -104,6 +110,32 @@ public sealed class CrashTests : ActorTest
         await ensemble.WaitForClusterAsync();
         Assert.DoesNotContain(0, await app.AskAllAsync(2));
         Assert.Empty(app.Instances.Overlaps);
+    }
+
+    [Fact]
+    public async Task Production_settings_are_scaled_and_cannot_end_the_process()
+    {
+        const string Production = """
+            akka.coordinated-shutdown.exit-clr = on
+            akka.cluster {
+              gossip-interval = 50ms
+              split-brain-resolver.stable-after = 60s
+              failure-detector.acceptable-heartbeat-pause = 1s
+            }
+            """;
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble)
+        {
+            Configure = static akka => akka.AddHocon(Production, HoconAddMode.Prepend),
+        };
+
+        await app.StartAsync();
+
+        var akka = app.SystemOf(0).Settings.Config.GetConfig("akka");
+        Assert.False(akka.GetBoolean("coordinated-shutdown.exit-clr"));
+        Assert.Equal(50, akka.GetTimeSpan("cluster.gossip-interval").TotalMilliseconds);
+        Assert.Equal(3, akka.GetTimeSpan("cluster.split-brain-resolver.stable-after").TotalSeconds);
+        Assert.Equal(15, akka.GetTimeSpan("cluster.failure-detector.acceptable-heartbeat-pause").TotalSeconds);
     }
 
     private sealed class Service(ConcurrentQueue<string> hooks) : BackgroundService

@@ -6,7 +6,7 @@ using Akka.Hosting;
 
 namespace Akka.Zab.TestKit.Tests.Clusters;
 
-/// <summary>Each way to store sharding's state works with the default leases, through its coordinator's crash.</summary>
+/// <summary>Each store of sharding's state works with the default leases, through the coordinator's crash.</summary>
 [Trait("Tier", "System")]
 public sealed class ShardingModeTests
 {
