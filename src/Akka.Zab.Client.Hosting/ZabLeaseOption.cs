@@ -13,7 +13,8 @@ namespace Akka.Zab.Hosting;
 /// <remarks>
 /// Requires <c>WithZabClient</c>, <c>WithZabSeedNodes</c> or <c>WithZabMember</c>. Its settings, such as <c>path</c>,
 /// are in the HOCON section <c>akka.zab-lease</c>. With <c>WithZabSeedNodes</c>, singletons and shards have this lease
-/// by default, and a role of their own is then part of its name.
+/// by default, and a role of their own is then part of its name. If you switch between that default and this option,
+/// the lease protects such an actor again only once every node has the same one.
 /// </remarks>
 public sealed class ZabLeaseOption : LeaseOptionBase
 {

@@ -16,7 +16,7 @@ public class SampleTests
     private static readonly string[] _projects =
     [
         "tests/Akka.Zab.Examples/", "tests/Akka.Zab.TestKit.Tests/", "tests/Akka.Zab.Extensions.Tests/",
-        "tests/Akka.Zab.Aspire.Tests/", "tests/Akka.Zab.Sample/",
+        "tests/Akka.Zab.Aspire.Tests/", "tests/Akka.Zab.Sample/", "tests/Akka.Zab.Orders/",
     ];
 
     [Fact]
@@ -24,7 +24,7 @@ public class SampleTests
     {
         var tested = MarkdownPage.SourceFiles("*.cs").Where(file => IsIn(_projects, file))
             .Select(file => File.ReadAllText(Path.Combine(Repository.Folder, file)))
-            .Concat([Lock, Failover, Embedding, Shop])
+            .Concat([Lock, Failover, Embedding, Shop, Packages.ReadmeProgram.For("")])
             .Select(WithoutNesting).ToList();
         var samples = MarkdownPage.All.Where(page => IsIn(_pages, page.Name))
             .SelectMany(page => page.Samples, (page, code) => (page.Name, Code: code)).ToList();

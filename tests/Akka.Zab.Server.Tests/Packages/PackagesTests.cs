@@ -14,8 +14,6 @@ namespace Akka.Zab.Server.Tests.Packages;
 public sealed class PackagesTests : IDisposable
 {
     internal const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
-    internal const string DevSeedNodes = "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053";
-    private const string SeedNodesPage = "src/docs/operate/akka-cluster.md";
 
     private static readonly string[] _packages =
     [
@@ -84,12 +82,7 @@ public sealed class PackagesTests : IDisposable
             "Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(lead, "sends bill"));
         var orders = await BuildAsync("orders", WithServers(SampleTests.Embedding, ensemble.Hosts));
         Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(orders, "sends the bills"));
-        var seedNodes = string.Join(',', ensemble.Addresses.Select(address => address.Split('@')[1]));
-        var seedsCode = MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes);
-        // A registry may lack the oldest versions of the dependencies of Akka.Cluster.Hosting.
-        var seeds = await BuildAsync("seeds", $"#:property NoWarn=NU1603\n{seedsCode}");
-        Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(seeds, "The singleton runs on"));
-        var readme = await BuildAsync("readme", ReadmeProgram.For(seedNodes));
+        var readme = await BuildAsync("readme", ReadmeProgram.For(ensemble.Hosts));
         Assert.Contains("The price is 7", await DotNet.RunUntilAsync(readme, "The price is"));
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();

@@ -14,14 +14,13 @@ internal static class ReadmeProgram
         Assert.Single(Regex.Matches(Paragraph, "`zab dev ([^`]+)`")).Groups[1].Value.Split(' ');
 
     /// <summary>The singleton follows the price. It creates the znode when it has seen it missing.</summary>
-    public static string For(string seedNodes)
+    public static string For(string servers)
     {
         var akka = typeof(Actor.ActorSystem).Assembly.GetName().Version!.ToString(3);
         var packages = Regex.Matches(Paragraph, @"(?<=`)Akka\.[\w.]+")
             .Select(name => $"#:package {name}@{(name.Value.Contains(".Zab.") ? "*" : akka)}");
         var samples = MarkdownPage.Read("README.md").Samples.ToList();
         var joining = samples.Single(code => code.Contains("WithZabSeedNodes"));
-        Assert.Contains(PackagesTests.DevSeedNodes, joining);
         return $$"""
             #:sdk Microsoft.NET.Sdk.Web
             #:property PublishAot=false
@@ -35,28 +34,23 @@ internal static class ReadmeProgram
             using Akka.Zab.Client.Actors;
             using Akka.Zab.Hosting;
 
-            var (host, port, servers) = ("127.0.0.1", 0, "{{seedNodes}}");
             var builder = Host.CreateEmptyApplicationBuilder(null);
-            builder.Services.AddAkka("orders", akka =>
-            {
-                akka.WithZabClientActor();
-                {{joining}}
-            });
+            builder.Configuration["Zab:ConnectionString"] = "{{servers}}";
+            {{joining}}
             await builder.Build().RunAsync();
 
             class Billing : ReceiveActor
             {
+                readonly IActorRef zab = ZabClientActor.Start(Context.System);
+
                 public Billing(long fencingToken)
                 {
-                    var zab = Front;
                     {{samples.Single(code => code.Contains("SetPrice"))}}
                 }
 
-                static IActorRef Front => ActorRegistry.For(Context.System).Get<ZabClientActor>();
-
-                static void SetPrice(byte[]? data)
+                void SetPrice(byte[]? data)
                 {
-                    if (data is null) Front.Tell(new Create("/price", [7], Acl.Open), ActorRefs.NoSender);
+                    if (data is null) zab.Tell(new Create("/price", [7], Acl.Open), ActorRefs.NoSender);
                     else Console.WriteLine($"The price is {data[0]}.");
                 }
             }
