@@ -88,6 +88,7 @@ internal sealed record RoundSetup(
               server-id = {{server}}
               members = [{{members}}]
               client-port { host = "{{ServerNetwork.AddressOf(server)}}", port = {{ClientPort}} }
+              {{RowOwner}}
               {{Store("journal", server)}}
               {{Store("snapshots", server)}}
             }
@@ -119,6 +120,9 @@ internal sealed record RoundSetup(
         command.CommandText = sql;
         return command.ExecuteScalar();
     }
+
+    // These rounds delete data folders, as a platform without persistent volumes does.
+    private string RowOwner => Database is not null && FailsOver is null ? "row-owner = nemesis" : "";
 
     private bool UsesSqlite(int server) => Database is null || server != (FailsOver ?? server);
 

@@ -334,6 +334,29 @@ public sealed class StoppedServerTests : IDisposable
         Assert.Equal(before, Read());
     }
 
+    [ToolFact]
+    public async Task Only_rejoin_gives_the_rows_in_PostgreSQL_to_a_new_folder()
+    {
+        if (PostgresServer.Programs is null) throw new MissingException("PostgreSQL is not installed.");
+        using var database = PostgresServer.Start();
+        var store = $"provider-name = PostgreSQL, connection-string = \"{database.ConnectionString("postgres")}\"";
+        foreach (var (members, vote) in new[] { ("members = []", VoteState.Begins), (Both, VoteState.Lost) })
+        {
+            var settings = $"journal {{ {store} }}, snapshots {{ {store} }}, {members}";
+            if (!Directory.Exists(Data))
+                Assert.Equal(ExitCode.Ok, (await InProcessCommand.RunAsync(Line("restore", settings))).ExitCode);
+            Directory.Delete(Data, recursive: true);
+            Directory.CreateDirectory(Data);
+
+            await AssertRefusedAsync("begin --yes", settings, "zab rejoin");
+            Assert.Equal(ExitCode.Ok, (await InProcessCommand.RunAsync(Line("rejoin", settings))).ExitCode);
+
+            await using var stored = await StoredData.OpenAsync(Plan(settings).Config);
+            Assert.Equal(_tree.LastZxid, stored.History.LastZxid);
+            Assert.Equal(vote, stored.History.Vote);
+        }
+    }
+
     private void WriteBackup(int epoch)
     {
         var tree = new ZnodeTree(_tree.State with { LastZxid = Zxid.Of(epoch, 1) });

@@ -30,8 +30,8 @@ internal sealed class CopyJournal(OfflineJournal journal, ZabSettings settings, 
             KeepJournalBytes = KeepJournalBytes,
         };
         var (journal, recovered) = await OfflineJournal.OpenAsync(
-            settings with { History = history }, config, salvages: false, installs: false, cancellationToken)
-            .ConfigureAwait(false);
+            settings with { History = history }, config, salvages: false, installs: false, adopts: false,
+            cancellationToken).ConfigureAwait(false);
         return new CopyJournal(
             journal, settings, recovered.CurrentEpoch,
             recovered.Batches.LastOrDefault()?.LastZxid ?? recovered.Tree.LastZxid)

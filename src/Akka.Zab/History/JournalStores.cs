@@ -18,7 +18,7 @@ internal sealed record JournalStores
     /// <summary>Returns false while another process may have taken the journal over.</summary>
     public required Func<bool> IsOnlyWriter { get; init; }
 
-    /// <summary>The ensemble that uses the stores, if others can reach one of them; else null.</summary>
+    /// <summary>The owner of the rows in the stores, if others can reach one of them; else null.</summary>
     public required RowOwner? Owner { get; init; }
 
     /// <summary>Why the stored data must not be opened; null if it may be.</summary>

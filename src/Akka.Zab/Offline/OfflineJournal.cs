@@ -46,10 +46,12 @@ internal sealed class OfflineJournal : IAsyncDisposable
     /// <param name="config">The configuration of the server's actor system.</param>
     /// <param name="salvages">True to fall back to files that were moved aside as damaged, if there is no other history.</param>
     /// <param name="installs">True if the caller installs a tree: see <see cref="RestoreMarker"/>.</param>
+    /// <param name="adopts">True to take over rows in PostgreSQL that belong to another data folder.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="ConfigurationException">The data cannot be used or belongs to another server, or the server is running.</exception>
     public static async Task<(OfflineJournal Journal, Recovered Recovered)> OpenAsync(
-        ZabSettings settings, Config config, bool salvages, bool installs, CancellationToken cancellationToken)
+        ZabSettings settings, Config config, bool salvages, bool installs, bool adopts = false,
+        CancellationToken cancellationToken = default)
     {
         var folder = DataFolder.Open(settings.DataFolder);
         ActorSystem? system = null;
@@ -67,7 +69,8 @@ internal sealed class OfflineJournal : IAsyncDisposable
             databases.Prepare();
             config = ConfigurationFactory.ParseString(OfflineConfig).WithFallback(databases.Config);
             system = ActorSystem.Create("zab-vote", config);
-            var (history, stores) = (settings.History, JournalStores.Offline(databases.Owner));
+            var owner = databases.Owner is null ? null : databases.Owner with { Adopts = adopts };
+            var (history, stores) = (settings.History, JournalStores.Offline(owner));
             var peer = system.ActorOf(Props.Create(() => new OfflinePeer(history, stores)));
             var journal = new OfflineJournal(folder, system, peer)
             {

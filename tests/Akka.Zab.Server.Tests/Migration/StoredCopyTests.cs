@@ -36,7 +36,7 @@ public sealed class StoredCopyTests
 
         if (refusal is null) await import;
         else Assert.Contains(refusal, (await Assert.ThrowsAsync<RefusedException>(() => import)).Message);
-        var (journal, stored) = await OfflineJournal.OpenAsync(plan.Settings, plan.Config, false, false, default);
+        var (journal, stored) = await OfflineJournal.OpenAsync(plan.Settings, plan.Config, false, false);
         await journal.DisposeAsync();
         Assert.Equal((refusal is null, refusal is null), (marker.IsComplete, StoredData.IsMember(stored)));
         var expected = LiveCopy(plan, refusal is null ? Math.Max(2, logged) : 2);

@@ -124,7 +124,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         Assert.Contains("is in use by another server", refusal.Message);
         Lock("server-id = 2", Quick).Dispose();
         Lock("journal.default.journal.table-name = other", Quick).Dispose();
-        await (await RestartAsync(elsewhere)).WhenServingAsync().WaitAsync(Hang.Limit);
+        await (await RestartAsync()).WhenServingAsync().WaitAsync(Hang.Limit);
     }
 
     [PostgresFact]

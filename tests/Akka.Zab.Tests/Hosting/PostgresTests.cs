@@ -46,7 +46,8 @@ public sealed class PostgresTests : IDisposable
         await using (var client = await ZabClient.ConnectAsync(system, [])) await client.CreateAsync("/a", [1, 2]);
         await system.Terminate().WaitAsync(Patience);
         Assert.Equal(
-            ["high-water-mark", "lock", "ran-alone"], Directory.GetFiles(_folder).Select(Path.GetFileName).Order());
+            ["folder-id", "high-water-mark", "lock", "ran-alone"],
+            Directory.GetFiles(_folder).Select(Path.GetFileNameWithoutExtension).Order());
 
         system = Start();
         await using (var client = await ZabClient.ConnectAsync(system, []))

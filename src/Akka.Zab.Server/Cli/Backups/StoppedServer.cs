@@ -66,8 +66,8 @@ internal sealed class StoppedServer
     /// <summary>Changes the data of the server that the command line names.</summary>
     public Task ChangeAsync(
         ParseResult parsed, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change,
-        bool salvages = false) =>
-        ChangeAsync(Plan(parsed), prepare, change, salvages);
+        bool salvages, bool adopts) =>
+        ChangeAsync(Plan(parsed), prepare, change, salvages, adopts: adopts);
 
     /// <summary>Changes a server's data. After a failure, a folder that was empty or missing is so again.</summary>
     /// <param name="plan">The server's settings.</param>
@@ -75,16 +75,17 @@ internal sealed class StoppedServer
     /// <param name="change">The change.</param>
     /// <param name="salvages">As in <see cref="StoredData.OpenAsync"/>.</param>
     /// <param name="installs">As in <see cref="StoredData.OpenAsync"/>.</param>
+    /// <param name="adopts">As in <see cref="StoredData.OpenAsync"/>.</param>
     public static async Task ChangeAsync(
         ServerPlan plan, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change,
-        bool salvages = false, bool installs = false)
+        bool salvages = false, bool installs = false, bool adopts = false)
     {
         var unused = UnusedFolder.Find(plan.Settings.DataFolder);
         var isIncomplete = false;
         try
         {
             prepare(unused);
-            await using var stored = await StoredData.OpenAsync(plan.Config, salvages, installs);
+            await using var stored = await StoredData.OpenAsync(plan.Config, salvages, installs, adopts);
             // A server may have used the folder while the command prepared, and its files must stay.
             isIncomplete = stored.History.LastZxid == 0 || !DataFolder.HasJournal(plan.Settings.DataFolder);
             await change(stored, plan.Settings);

@@ -21,21 +21,29 @@ internal static class ForeignRows
         }
     }
 
-    /// <summary>Predicts the refusals of a start that do not depend on the ensemble's name.</summary>
+    /// <summary>Predicts the refusals of a start that do not depend on which owner the rows name.</summary>
     /// <inheritdoc cref="RefuseWithoutJournalFile"/>
     public static void Predict(ZabSettings settings, Config config)
     {
         foreach (var store in new[] { settings.Journal, settings.Snapshots }.Where(static store => store.IsPostgres))
             new PostgresTables(settings, store, config).Verify();
         RefuseWithoutJournalFile(settings, config);
-        if (settings is { Journal.IsPostgres: true, Snapshots.IsPostgres: true }
-            && HighWaterMark.Read(MarkOf(settings), settings.ServerId) is null or { Row: 0 })
-        {
-            var journal = new PostgresTables(settings, settings.Journal, config);
-            var id = settings.History.PersistenceId;
-            RefuseMismatch(settings, config, journal.HasRows(id), journal.HasRows(RowOwner.PersistenceIdOf(id)));
-        }
+        if (!settings.Journal.IsPostgres || !IsNewFolder(settings))
+            return;
+        var journal = new PostgresTables(settings, settings.Journal, config);
+        var id = settings.History.PersistenceId;
+        var hasRows = journal.HasRows(id);
+        var isNamed = journal.HasRows(RowOwner.PersistenceIdOf(id));
+        if (settings.Snapshots.IsPostgres)
+            RefuseMismatch(settings, config, hasRows, isNamed);
+        if (hasRows && isNamed && settings.RowOwner is null && FolderId.Read(settings.DataFolder) is null)
+            throw new SettingProblem(RowOwner.Refusal(id, "journal"), settings.Journal.Key).ToException();
     }
+
+    /// <summary>True if neither a server nor a restore has written a row from the member's data folder.</summary>
+    public static bool IsNewFolder(ZabSettings settings) =>
+        HighWaterMark.Read(MarkOf(settings), settings.ServerId) is null or { Row: 0 }
+        && (!Directory.Exists(settings.DataFolder) || new FolderMarks(settings.DataFolder).Command is null);
 
     private static string MarkOf(ZabSettings settings) => Path.Combine(settings.DataFolder, DataFolder.MarkName);
 
