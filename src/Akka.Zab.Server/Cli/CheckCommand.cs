@@ -9,6 +9,7 @@ internal static class CheckCommand
 {
     private const string Details = """
         Errors give exit code 1. One is a data folder that belongs to an ensemble, if the settings name no other voter.
+        Another is a container with too little memory, so run the command with the server's limit.
         With reconfig = on, it also looks for published client addresses in the server's history or scheduled backups.
         """;
 
@@ -34,6 +35,8 @@ internal static class CheckCommand
     private static async Task<int> RunAsync(ServerOptions options)
     {
         var check = CertificateCheck.AddTo(ServerCheck.Of(GivenSettings.Read(options)), DateTimeOffset.UtcNow);
+        if (ContainerMemory.Read().FindRefusal() is { } tooSmall)
+            check = check with { Problems = [.. check.Problems, tooSmall] };
         if (check.Plan is { } plan)
         {
             if (LoneDataCheck.FindRefusal(plan.Settings) is { } refusal)
