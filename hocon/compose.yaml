@@ -6,6 +6,10 @@
 #   docker compose up --wait
 #   docker compose exec zab1 ./zab status
 #
+# In PowerShell, the third line is: Set-Content .env "ZAB_SECRET=$(New-Guid)"
+# For a superuser, add ZAB_ADMIN_DIGEST=admin:HASH to .env; see src/docs/operate/security.md.
+# "docker compose down --volumes" deletes the data and the backups.
+#
 # Other services connect to zab1:2181,zab2:2181,zab3:2181, and programs on this machine to the ports 2181 to 2183 of
 # 127.0.0.1. More: src/docs/operate/deployment.md
 name: zab
