@@ -1,16 +1,9 @@
-﻿<?xml version="1.0" encoding="utf-8"?>
+<?xml version="1.0" encoding="utf-8"?>
 <!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
 <Suppressions xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xmlns:xsd="http://www.w3.org/2001/XMLSchema">
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Akka.Zab.RestoreOptions.get_SequenceJump</Target>
-    <Left>lib/net11.0/Akka.Zab.dll</Left>
-    <Right>lib/net11.0/Akka.Zab.dll</Right>
-    <IsBaselineSuppression>true</IsBaselineSuppression>
-  </Suppression>
-  <Suppression>
-    <DiagnosticId>CP0002</DiagnosticId>
-    <Target>M:Akka.Zab.RestoreOptions.set_SequenceJump(System.Int32)</Target>
     <Left>lib/net11.0/Akka.Zab.dll</Left>
     <Right>lib/net11.0/Akka.Zab.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
