@@ -33,7 +33,7 @@ internal sealed class GroupClaim(ClaimContext context, JoinGroup request, IActor
     protected override async Task RunAsync(CancellationToken stop)
     {
         var first = TakeLatest();
-        var presence = ZabPresence.Listing(Context.Sessions.Source.GetAsync, _path, first.Data, Context.Options.Time);
+        var presence = new ZabPresence(Context.Sessions.Source.GetAsync, _path, first.Data, Context.Options.Time);
         await using var _ = presence.ConfigureAwait(false);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] loops = [WatchAsync(presence, ending.Token), UpdateAsync(presence, first.Data, ending.Token)];

@@ -135,7 +135,7 @@ public sealed class ZabServiceRegistry
     internal static ZabPresence Presence(
         Func<CancellationToken, ValueTask<ZabClient>> clients, string registry, string service,
         ServiceInstance instance, TimeProvider? time = null) =>
-        ZabPresence.Listing(clients, PathOf(Paths.Check(registry), service, instance.Id), Write(instance), time);
+        new(clients, PathOf(Paths.Check(registry), service, instance.Id), Write(instance), time);
 
     internal static byte[] Write(ServiceInstance instance) =>
         JsonSerializer.SerializeToUtf8Bytes(instance, ServiceInstanceJson.Default.ServiceInstance);

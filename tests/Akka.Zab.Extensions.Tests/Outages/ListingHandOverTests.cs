@@ -41,10 +41,16 @@ public sealed class ListingHandOverTests(OneServer server) : IClassFixture<OneSe
         await _proxy.DisposeAsync();
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task A_listing_moves_to_the_next_session_in_one_transaction(bool isOfActor)
+    [Theory, InlineData("actor"), InlineData("registry"), InlineData("presence")]
+    public async Task A_listing_moves_to_the_next_session_in_one_transaction(string owner)
     {
-        await using var registration = isOfActor ? null : Register();
+        var isOfActor = owner == "actor";
+        await using var registration = owner switch
+        {
+            "registry" => Register(),
+            "presence" => new ZabPresence(_sessions, Listing),
+            _ => null,
+        };
         var front = ZabClientActor.Start(server.System, _sessions);
         if (isOfActor) front.Tell(new JoinGroup("/services/orders", "a", server.System.ActorOf(Props.Empty)));
         await OwnerAsync(_sessions.Current!.SessionId);
