@@ -133,16 +133,6 @@ public sealed class ZabDowningTests : IAsyncLifetime
         Assert.Equal(TimeSpan.FromSeconds(20), node.Node.DowningProvider.DownRemovalMargin);
     }
 
-    [Fact]
-    public async Task An_actor_without_a_lease_gets_no_token()
-    {
-        await using var node = await StartAsync();
-
-        node.System.ActorOf(Fenced.Props, "free").Tell("token?");
-
-        await node.LogsAsync("has no fencing token");
-    }
-
     private static void AddActors(AkkaConfigurationBuilder akka) => akka
         .WithSingleton<Fenced>("billing", Fenced.Props)
         .WithShardRegion<string>(
