@@ -71,14 +71,18 @@ internal sealed class ApplicationClusters : IExtension
     }
 
     /// <summary>Waits until the connected nodes of each name agree on one cluster, without a lost member.</summary>
-    public Task WhenStableAsync(CancellationToken cancellationToken) => UntilAsync(
-        "form a stable cluster",
-        () =>
+    public async Task WhenStableAsync(CancellationToken cancellationToken)
+    {
+        await UntilAsync("form a stable cluster", AreStable, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(Connected.Select(static node => ClusterEvents.DeliveredAsync(node.System)))
+            .WaitAsync(ServerSystems.Timeout, cancellationToken).ConfigureAwait(false);
+
+        bool AreStable()
         {
             var nodes = Connected;
             return nodes.All(node => IsStable(node) && Peers(node, nodes).All(peer => Knows(node, peer)));
-        },
-        cancellationToken);
+        }
+    }
 
     private static bool HasTerminated(Node node) => node.System.WhenTerminated.IsCompleted;
 

@@ -63,9 +63,10 @@ internal sealed class TestHost
         await Task.WhenAll(running.OfType<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    private static bool HasLostActor(IActorRef actor) =>
+        actor is ActorRefWithCell local && (IsLost(local) || local.Children.Any(HasLostActor));
+
     // A singleton's manager keeps a helper with a generated name below its fence.
-    private static bool HasLostActor(IActorRef parent) => parent is ActorRefWithCell local && local.Children.Any(child =>
-        (!child.Path.Name.StartsWith('$') && child is ActorRefWithCell { Underlying: ActorCell cell }
-            && ActorFence.Above(cell) is { Hold.IsExclusive: false })
-        || HasLostActor(child));
+    private static bool IsLost(ActorRefWithCell actor) => !actor.Path.Name.StartsWith('$')
+        && actor.Underlying is ActorCell cell && ActorFence.Above(cell) is { Hold.IsExclusive: false };
 }

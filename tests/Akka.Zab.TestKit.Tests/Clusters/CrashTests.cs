@@ -38,7 +38,9 @@ public sealed class CrashTests : ActorTest
         foreach (var session in sessions)
             await Assert.ThrowsAsync<InvalidOperationException>(() => ensemble.ExpireSessionAsync(session));
         await ensemble.WaitForClusterAsync();
-        Assert.DoesNotContain(0, await app.AskAllAsync(2));
+        string[] buffered = [Application.Leased, .. Application.Entities];
+        var hosts = await Task.WhenAll(buffered.Select(name => app.Find(1, name).Ask<int>(name, Hang.Limit)));
+        Assert.DoesNotContain(0, hosts.Append(await app.AskAsync(2, Application.Fenced)));
         Assert.Empty(app.Instances.Overlaps);
         var crashed = Cluster.Cluster.Get(app.SystemOf(0)).SelfUniqueAddress;
         var leases = await zab.GetChildrenAsync("/leases");
