@@ -29,7 +29,7 @@ public sealed class DisposalTests : ActorTest
         await bystander.SyncAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Tier", "System")]
     public async Task An_actor_system_terminates_without_waiting_for_its_session_to_close()
     {
         await using (var ensemble = await TestEnsemble.StartAsync()) await LockAsync(ensemble);
