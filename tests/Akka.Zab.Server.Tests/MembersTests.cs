@@ -203,7 +203,11 @@ public class MembersTests
         Assert.Contains("names no server", await ZabAsync(1, ["members", "set", file, .. session]));
 
         // Server 4 never starts. Its port is reserved for this ensemble.
-        await ZabAsync(0, ["members", "add", $"4=127.0.0.2:{ensemble.Ports[2]}:1", .. session]);
+        var absent = $"4=127.0.0.2:{ensemble.Ports[2]}:1";
+        Assert.Contains(
+            "no up-to-date follower that is server 4", await ZabAsync(1, ["members", "add", absent, .. session]));
+        Assert.DoesNotContain("server.4=", await ZabAsync(0, ["members", "list", .. session]));
+        await using (var admin = await AdminAsync(ensemble.Hosts)) await admin.ReconfigureAsync([absent], []);
         Assert.Contains("Server 4 cannot lead now", await ZabAsync(1, ["lead", "--to", "4", .. session]));
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Akka.Zab.Client;
@@ -28,6 +29,9 @@ internal static class MembersCommand
         """;
 
     private const string AddDetails = """
+        A new voter must already follow the leader, at exactly this address. The command waits up to 10 s for that,
+        and otherwise changes nothing. 'zab members set' has no such check, nor has a voter that changes its address.
+
         The suffix ;HOST:PORT publishes a client address, with which Curator replaces its connection string.
 
         A server whose settings name none of its stored addresses does not contact those, until a server calls from
@@ -35,9 +39,15 @@ internal static class MembersCommand
         that address, the command changes nothing, so put it into the settings instead.
         """;
 
-    private const string RemoveDetails = "An id that is not a member gets a warning, and the command still succeeds.";
+    private const string RemoveDetails = """
+        During a change, every decision needs a quorum of both the old and the new configuration. So remove few
+        servers at a time. An id that is not a member gets a warning, and the command still succeeds.
+        """;
 
     private const string Config = "/zookeeper/config";
+
+    /// <summary>A server that has just started to serve rejoins once, when it becomes eligible to vote.</summary>
+    private static readonly TimeSpan _newVoterWait = TimeSpan.FromSeconds(10), _retry = TimeSpan.FromSeconds(0.5);
 
     public static Command Create() => AkkaMembersOption.AddTo(new DetailedCommand(
         "members",
@@ -75,8 +85,40 @@ internal static class MembersCommand
         {
             servers, version,
         };
-        return Ready(command, session, parsed => async client => PrintAndWarn(await client.ReconfigureAsync(
-            [.. parsed.GetRequiredValue(servers).Select(Named)], [], Version(parsed.GetValue(version)))));
+        return Ready(
+            command, session,
+            parsed => async client => PrintAndWarn(
+                await AddAsync(client, parsed.GetRequiredValue(servers), Version(parsed.GetValue(version)))),
+            EnsembleSession.DefaultTimeout + _newVoterWait);
+    }
+
+    private static async Task<string> AddAsync(ZabClient client, string[] arguments, long version)
+    {
+        var entries = arguments.SelectMany(static text => text.Split(
+            ',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)).ToList();
+        var servers = entries.Select(static text => EnsembleText.TryParseServer(text, out var server) ? server : null)
+            .OfType<Member>().ToList();
+
+        // Adding needs no READ permission.
+        await client.SyncAsync();
+        var current = await client.CallAsync(new GetData(Config), default) is DataReply { Data: { } config }
+            && EnsembleText.TryParse(Encoding.UTF8.GetString(config), out var ensemble) ? ensemble : Ensemble.Unknown;
+        var voters = NewVoters.Among(servers, current).ToList();
+        for (var began = Stopwatch.GetTimestamp(); ; await Task.Delay(_retry))
+        {
+            try
+            {
+                var changed = await client.ReconfigureAsync([.. entries.Select(NewVoters.Checked)], [], version);
+                foreach (var server in servers.Where(one => one.Role == MemberRole.Observer && current.Votes(one.Id)))
+                    await Console.Error.WriteLineAsync($"warning: server {server.Id} no longer votes.");
+                return changed;
+            }
+            catch (ZabException e) when (e.Error == ZabError.NewConfigNoQuorum && voters.Count > 0)
+            {
+                if (Stopwatch.GetElapsedTime(began) > _newVoterWait)
+                    throw new RefusedException(NewVoters.Refusal(voters));
+            }
+        }
     }
 
     private static Command Remove()
@@ -124,7 +166,8 @@ internal static class MembersCommand
         var file = new Argument<string>("file")
         {
             Description = "File with all members: lines server.ID=..., group.G=ID:ID and weight.ID=WEIGHT. "
-                + "Lines that begin with # or ! are comments.",
+                + "Lines that begin with # or ! are comments. akka.zab.members in reference.conf explains weighted "
+                + "and hierarchical quorums.",
         };
         var version = VersionOption();
         var command = new Command("set", "Replaces all members with those in a file.") { file, version };
@@ -173,10 +216,12 @@ internal static class MembersCommand
     private static Ensemble? Publishing(string config) =>
         EnsembleText.TryParse(config, out var ensemble) && ClientAddresses.AreIn(ensemble.Members) ? ensemble : null;
 
-    private static Command Ready(Command command, EnsembleSession session, Func<ParseResult, Func<ZabClient, Task>> ask)
+    private static Command Ready(
+        Command command, EnsembleSession session, Func<ParseResult, Func<ZabClient, Task>> ask,
+        TimeSpan? timeout = null)
     {
         foreach (var option in session.Options) command.Options.Add(option);
-        command.SetAction((parsed, stop) => session.RunAsync(parsed, ask(parsed), stop));
+        command.SetAction((parsed, stop) => session.RunAsync(parsed, ask(parsed), stop, timeout));
         return command;
     }
 
@@ -195,9 +240,6 @@ internal static class MembersCommand
             ? version
             : throw new RefusedException($"--version-is must be a hexadecimal number, not \"{text}\".");
     }
-
-    private static string Named(string server)
-        => server.StartsWith("server.", StringComparison.Ordinal) ? server : $"server.{server}";
 
     private static void Print(string config) => Console.WriteLine(config);
 

@@ -35,6 +35,36 @@ public class LeadingReconfigTests : LeaderTest
         Assert.Equal(ZabError.ReconfigInProgress, Ask(new TransferLeadership(1)));
     }
 
+    [Theory]
+    [InlineData("running.4=s4:1:2", true)]
+    [InlineData("running.5=s5:1:2", false)]
+    [InlineData("running.4=s4:1:2,running.6=s6:1:2", false)]
+    [InlineData("running.6=s6:1:2:observer", true)]
+    [InlineData("running.2=moved:1:2", true)]
+    [InlineData("server.6=s6:1:2", true)]
+    public void A_new_voter_must_follow_the_leader_if_the_request_asks_for_that(string joining, bool isAccepted)
+    {
+        Begin(joined: [4], followers: joining.Contains("moved") ? [1] : [1, 2]);
+
+        Request(new Reconfigure(joining, null, null));
+
+        var batch = Given<AppendBatch>().Batch;
+        Assert.Equal(isAccepted, TxnCodec.IsReconfig(batch));
+        if (!isAccepted) Assert.Equal(ZabError.NewConfigNoQuorum, RefusalIn(batch));
+    }
+
+    [Theory]
+    [InlineData("ZAB4:4051", "zab4:4051", true)]
+    [InlineData("[::1]:4051", "[::1]:4051", true)]
+    [InlineData("zab4:4015", "zab4:4051", false)]
+    [InlineData("zab5:4051", "zab4:4051", false)]
+    public void A_new_voter_must_have_the_address_from_which_it_follows(string typed, string actual, bool isAt)
+    {
+        Assert.True(EnsembleText.TryParseServer(NewVoters.Checked($"server.4={typed}:1"), out var member));
+
+        Assert.Equal(isAt, NewVoters.IsAt(member, Actor.Address.Parse($"akka.tcp://zab@{actual}")));
+    }
+
     /// <summary>A server that does not know this leader says how things stand with it, but not to an answer.</summary>
     [Fact]
     public void What_a_leader_says_to_who_looks_for_one_is_an_answer()

@@ -109,10 +109,16 @@ internal sealed class MembershipChanges(
             return ZabError.BadArguments;
         if (!next.Quorum.IsReachedBy(learners.Eligible(LearnerPhase.Established)))
             return ZabError.NewConfigNoQuorum;
-        return proposer.MayReconfigure(write)
-            ? ProposeConfiguration(proposer, write, members, proposer.NextZxid, time)
-            : ZabError.NoAuth;
+        if (!proposer.MayReconfigure(write))
+            return ZabError.NoAuth;
+        if (NewVoters.MustRun(reconfigure) && !NewVoters.Among(members, membership.Latest).All(IsRunning))
+            return ZabError.NewConfigNoQuorum;
+        return ProposeConfiguration(proposer, write, members, proposer.NextZxid, time);
     }
+
+    private bool IsRunning(Member member) => member.Id == Self
+        || (learners.OfServer(member.Id) is { HasVote: true, Phase: >= LearnerPhase.Established } learner
+            && NewVoters.IsAt(member, learner.Peer.Path.Address));
 
     // A vote can carry the text of the configuration and is never split, so it must fit every server's frame.
     private bool FitsInVote(IReadOnlyList<Member> members) => EnsembleText.Of(members, long.MaxValue).Length
