@@ -55,13 +55,15 @@ internal sealed class ZnodeOperations
         return new ZnodeOperations(write, to, isAtomic: false);
     }
 
-    private static HashSet<Acl> Readers(PastZnode znode) =>
+    /// <summary>Returns the entries of the ACL that grant READ, without their other permissions.</summary>
+    public static HashSet<Acl> Readers(PastZnode znode) =>
     [
         .. znode.Acl.Where(static entry => entry.Permissions.HasFlag(Permissions.Read))
             .Select(static entry => entry with { Permissions = Permissions.Read }),
     ];
 
-    private static bool IsPublic(PastZnode znode) => Readers(znode).Any(static entry => entry.Scheme == "world");
+    /// <summary>True if everyone may read the znode.</summary>
+    public static bool IsPublic(PastZnode znode) => Readers(znode).Any(static entry => entry.Scheme == "world");
 
     private void Create(PastZnode wanted)
     {

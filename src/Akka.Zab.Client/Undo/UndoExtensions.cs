@@ -29,7 +29,8 @@ public static class UndoExtensions
 
     /// <summary>
     /// Plans the reversal of one transaction, and changes nothing. Any later change to one of its znodes is a conflict, unless
-    /// that znode is already as it was before.
+    /// that znode is already as it was before. If the transaction set only a znode's data, or only its ACL, a later
+    /// change of the other part stays. It is a conflict only if the result would show a value to more clients.
     /// </summary>
     /// <param name="client">The client.</param>
     /// <param name="zxid">The transaction; 1 or more.</param>

@@ -21,6 +21,10 @@ internal sealed record UndoInput(HistoryPosition To, HistoryPosition Now, IReadO
     /// <summary>By path, the first change after <see cref="Transaction"/>.</summary>
     public IReadOnlyDictionary<string, HistoryChange> LaterChanges { get; init; } = new Dictionary<string, HistoryChange>();
 
+    /// <summary>The znodes of which <see cref="Transaction"/> is undone in only the data, or only the ACL.</summary>
+    public IReadOnlyDictionary<string, ZnodeDifferences> Parts { get; init; } =
+        new Dictionary<string, ZnodeDifferences>();
+
     /// <summary>The servers and the client.</summary>
     public Destination Destination { get; init; } = new();
 

@@ -176,7 +176,7 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
 
     [Theory]
     [InlineData("set", "data", "/a")]
-    [InlineData("set", "acl", "/a")]
+    [InlineData("acl", "data", "/a")]
     [InlineData("set", "delete", "/a")]
     [InlineData("create", "child", "/a")]
     [InlineData("delete", "create", "/a")]
@@ -193,6 +193,67 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         var note = Assert.Single(plan.Conflicts);
         Assert.Equal((_root + conflict, changed, 0), (note.Path, note.Zxid, plan.TransactionCount));
         Assert.Contains($"0x{changed:x}", note.Message);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_undo_of_a_write_leaves_an_ACL_that_was_tightened_later(bool byZxid)
+    {
+        await CreateAsync("", "/a");
+        var zxid = await ChangeAsync("set");
+        await ChangeAsync("acl");
+
+        var plan = byZxid ? await _zab.PlanUndoAsync(zxid) : await PlanPartAsync(zxid, ZnodeDifferences.Data);
+        await _zab.ApplyUndoAsync(plan);
+
+        Assert.Empty(plan.Warnings);
+        Assert.Equal("/a"u8.ToArray(), (await _zab.GetDataAsync($"{_root}/a")).Data);
+        await Assert.ThrowsAsync<NoAuthException>(() => server.Bob.GetDataAsync($"{_root}/a"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_undo_of_an_opened_ACL_leaves_the_data_that_was_written_later(bool byZxid)
+    {
+        await CreateAsync("", "/a");
+        await ChangeAsync("acl");
+        var zxid = await ChangeAsync("open");
+        await ChangeAsync("data");
+
+        await _zab.ApplyUndoAsync(
+            byZxid ? await _zab.PlanUndoAsync(zxid) : await PlanPartAsync(zxid, ZnodeDifferences.Acl));
+
+        Assert.Equal([2], (await _zab.GetDataAsync($"{_root}/a")).Data);
+        await Assert.ThrowsAsync<NoAuthException>(() => server.Bob.GetDataAsync($"{_root}/a"));
+    }
+
+    [Fact]
+    public async Task A_secret_never_returns_silently_under_an_ACL_that_was_opened_later()
+    {
+        await CreateAsync("", "/a");
+        await ChangeAsync("acl");
+        var zxid = await ChangeAsync("set");
+        var opened = await ChangeAsync("open");
+
+        Assert.Equal(opened, Assert.Single((await _zab.PlanUndoAsync(zxid)).Conflicts).Zxid);
+        Assert.Equal(
+            [($"{_root}/a", UndoReason.Changed)], Notes((await PlanPartAsync(zxid, ZnodeDifferences.Data)).Warnings));
+    }
+
+    [Fact]
+    public async Task The_undo_of_a_write_does_not_recreate_a_deleted_znode_with_its_earlier_ACL()
+    {
+        await CreateAsync("", "/a");
+        var zxid = await ChangeAsync("set");
+        await ChangeAsync("acl");
+        await ChangeAsync("delete");
+
+        var plan = await PlanPartAsync(zxid, ZnodeDifferences.Data);
+
+        Assert.Equal([($"{_root}/a", UndoReason.Changed)], Notes(plan.Conflicts));
+        Assert.Equal(0, plan.TransactionCount);
     }
 
     [Theory]
@@ -375,6 +436,7 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
             "set" => _zab.SetDataAsync(path, [1]),
             "data" => _zab.SetDataAsync(path, [2]),
             "acl" => _zab.SetAclAsync(path, Acl.Creator),
+            "open" => _zab.SetAclAsync(path, Acl.Open),
             "create" => _zab.CreateAsync(path, [3]),
             "delete" => _zab.DeleteAsync(path),
             "child" => CreateAsync("/a/child"),
@@ -383,6 +445,9 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         });
         return await LastZxidAsync();
     }
+
+    private Task<UndoPlan> PlanPartAsync(long zxid, ZnodeDifferences part) =>
+        _zab.PlanUndoAsync($"{_root}/a", HistoryPoint.FromZxid(zxid - 1), new() { Recursive = false, Parts = part });
 
     private async Task<long> LastZxidAsync() => (await _zab.GetHistoryRangeAsync()).Newest.Zxid;
 

@@ -17,6 +17,7 @@ internal static class HistoryCommand
         The leader records each change of its clock above half a second, but cannot notice one during its restart.
         For example, it restarts at 12:00 with a clock that shows 13:00, and the clock is then corrected. Other
         commands then refuse the times in that hour. A step back before its first write counts as a correction.
+        A history from early releases does not record every such change, so prefer zxids there.
 
         ZooKeeper's clients delete a subtree in many transactions. The suggested undo covers all of a session's
         deletes there, unless another of its writes or a pause of 30 s separates them. Before a last transaction
