@@ -12,6 +12,8 @@ public class PathSyntaxTests
     [InlineData("/\u0001/./a", "A path must not contain the names . or ..")]
     [InlineData("/a/..", "A path must not contain the names . or ..")]
     [InlineData("/a\u009f/\u0001", "A path must not contain the character U+009F.")]
+    [InlineData(
+        "/a😀", "A path must not contain the character 😀 (U+1F600), nor any other above U+FFFF, such as most emoji.")]
     public void Reports_the_first_rule_that_a_path_violates(string path, string? message) =>
         Assert.Equal(message, PathSyntax.Describe(path));
 

@@ -53,10 +53,14 @@ internal static class PathSyntax
         PathFault.DoubleSlash => "A path must not contain two slashes in a row.",
         PathFault.TrailingSlash => "A path must not end with a slash.",
         PathFault.RelativeName => "A path must not contain the names . or ..",
-        PathFault.IllegalCharacter =>
-            $"A path must not contain the character U+{(int)path[path.AsSpan().IndexOfAny(Illegal)]:X4}.",
+        PathFault.IllegalCharacter => DescribeCharacter(path, path.AsSpan().IndexOfAny(Illegal)),
         _ => null,
     };
+
+    private static string DescribeCharacter(string path, int index) => char.IsSurrogatePair(path, index)
+        ? $"A path must not contain the character {path.AsSpan(index, 2)} (U+{char.ConvertToUtf32(path, index):X}), "
+            + "nor any other above U+FFFF, such as most emoji."
+        : $"A path must not contain the character U+{(int)path[index]:X4}.";
 
     private static bool IsRelative(ReadOnlySpan<char> name) => name is "." or "..";
 

@@ -34,9 +34,7 @@ internal static class LeadCommand
         }
         catch (ZabException e) when (e.Error == ZabError.NewConfigNoQuorum)
         {
-            throw new RefusedException(
-                $"Server {to} cannot lead now: it is down, cut off from the leader, or still catching up. "
-                + "Leadership was not transferred. 'zab status' shows the state of each server.");
+            throw new RefusedException($"{e.Message} 'zab status' shows the state of each server.");
         }
     }
 

@@ -35,7 +35,8 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
         var zxid = point?.Time is { } time ? ZxidAt(time) : point?.Zxid ?? present;
         if (zxid > present)
             throw new HistoryUnavailableException(
-                HistoryUnavailableReason.Future, $"The zxid 0x{zxid:x} is in the future: the server's last transaction is 0x{present:x}.");
+                HistoryUnavailableReason.Future,
+                $"The zxid 0x{zxid:x} is in the future: the server's last transaction is zxid 0x{present:x}.");
         if (zxid > Extent.LastZxid) throw Behind();
         if (zxid < Extent.FirstZxid) throw NotRetained();
         var range = Extent.RangeOf(zxid) ?? throw GapBefore(Extent.Ranges.First(range => range.FirstZxid > zxid));
