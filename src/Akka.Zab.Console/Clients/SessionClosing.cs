@@ -22,8 +22,9 @@ internal static class SessionClosing
     /// <param name="client">The name of its client.</param>
     public static async Task<string> CloseAsync(this Visitor visitor, long session, string client)
     {
-        var error = await visitor.RefusalToCloseAsync(session).ConfigureAwait(false)
-            ?? await visitor.TryEndAsync(session).ConfigureAwait(false);
-        return error is null ? $"The session of {client} was closed." : $"The session was not closed: {error}";
+        var failure = await visitor.RefusalToCloseAsync(session).ConfigureAwait(false) is { } refusal
+            ? new Failure(refusal)
+            : await visitor.TryEndAsync(session).ConfigureAwait(false);
+        return Failure.Report(failure, $"The session of {client}", "closed");
     }
 }

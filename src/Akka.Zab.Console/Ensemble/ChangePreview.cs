@@ -18,9 +18,10 @@ internal static class ChangePreview
 
     public static IReadOnlyList<string> ToAdd(bool votes, EnsembleState state) =>
     [
-        "It copies the tree first, and counts toward the quorum only when it is up to date.",
-        votes ? Needed(state.Servers.Count(static one => one.Votes) + 1) : "It does not vote, so writes do not wait for it.",
         "Start it first, with this ensemble's name and secret, and one of these servers in akka.zab.join.",
+        votes ? "It is added only if it has copied the tree and follows the leader."
+            : "It does not vote, so it is added even if it does not run yet.",
+        votes ? Needed(state.Servers.Count(static one => one.Votes) + 1) : "The quorum is unchanged.",
     ];
 
     public static IReadOnlyList<string> ToTransfer(int to, EnsembleState state) =>

@@ -17,10 +17,17 @@ internal sealed class EventLog
     private readonly Dictionary<int, Presence> _servers = [];
     private EnsembleState? _before;
     private PeerEvent? _lastRead, _term, _termEnd;
-    private bool _writesStopped;
+    private bool _writesStopped, _isStarting;
 
     /// <summary>The latest events, newest first.</summary>
     public ImmutableList<EnsembleEvent> Events { get; private set; } = [];
+
+    /// <summary>Notes that the next observations are a new peer's: the first one's, or one after a restart.</summary>
+    public void StartPeer(DateTimeOffset at)
+    {
+        _isStarting = true;
+        if (_before is { } before) Add(new(at, $"Server {before.Self} restarted its actor system."));
+    }
 
     /// <summary>Adds the events since the previous poll.</summary>
     /// <param name="now">The result of the poll.</param>
@@ -33,7 +40,7 @@ internal sealed class EventLog
             _lastRead = one;
         }
         // Startup is no event: until the first leader is known, servers are still coming up.
-        if (_term is null) return;
+        if (_term is null || _isStarting) return;
         if (_before is { Servers.IsEmpty: false } before)
         {
             foreach (var server in Ids(now).Except(Ids(before))) Add(new(now.At, $"Server {server} was added."));
@@ -67,6 +74,7 @@ internal sealed class EventLog
                 MarkBack(one.Server, one.At);
                 break;
             case PeerEventKind.Serving:
+                _isStarting = false;
                 MarkBack(one.Server, one.At);
                 if (_term is not null) Add(EnsembleEvent.OfStart(one, _term, one.At - _termEnd?.At, _writesStopped, now.Self));
                 (_term, _termEnd, _writesStopped, presence.WasUp) = (one, null, false, true);

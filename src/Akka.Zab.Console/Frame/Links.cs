@@ -9,9 +9,12 @@ internal static class Links
     public static string Tree(string path, HistoryPoint? then = null, string? find = null) =>
         Of("/tree", ("at", path), ("then", then?.ToString()), ("find", find is "" ? null : find));
 
-    /// <summary>The history page, comparing a subtree at a point with the present.</summary>
-    public static string History(string path, HistoryPoint? since) =>
-        Of("/history", ("since", since?.ToString()), ("path", path == "/" ? null : path));
+    /// <summary>The history page, comparing a subtree at a point with the present. It can select a row.</summary>
+    public static string History(string path, HistoryPoint? since, string? change = null) =>
+        Of("/history", ("since", since?.ToString()), ("path", path == "/" ? null : path), ("change", change));
+
+    /// <summary>The locks page, which shows this recipe with all its clients.</summary>
+    public static string Lock(string path) => Of("/locks", ("expand", path));
 
     /// <summary>The sessions page with a session selected.</summary>
     public static string Session(long id) => Of("/sessions", ("find", $"0x{id:x}"));

@@ -40,7 +40,12 @@ public sealed record ChangeRow(string Path, ZnodeDifferences Kind, HistoryPositi
         : Has(ZnodeDifferences.Data) ? "data, permissions" : "permissions";
 
     /// <summary>Undo restores the subtree of a created or deleted znode, and otherwise only the znode.</summary>
-    public UndoOptions Undo => new() { Recursive = IsCreated || IsDeleted, NewZnodes = IsCreated ? NewZnodes.Delete : NewZnodes.Keep };
+    public UndoOptions Undo => new()
+    {
+        Recursive = IsCreated || IsDeleted,
+        NewZnodes = IsCreated ? NewZnodes.Delete : NewZnodes.Keep,
+        OverwritesRecreated = !IsDeleted,
+    };
 
     public static ChangeRow Of(ZnodeDifference difference) => new(
         difference.Path,

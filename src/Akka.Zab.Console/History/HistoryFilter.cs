@@ -8,4 +8,7 @@ public sealed record HistoryFilter(string Root = "/", string Find = "", bool Wit
 {
     /// <summary>The text that a path must contain.</summary>
     public string Wanted => Find.Trim();
+
+    /// <summary>True if <see cref="Root"/> comes from the text, and so ends when that is edited.</summary>
+    public bool IsNarrowedByText => Root != "/" && Wanted.TrimEnd('/') == Root;
 }

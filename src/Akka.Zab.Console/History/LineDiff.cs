@@ -7,7 +7,7 @@ using DiffPlex.Chunkers;
 namespace Akka.Zab.Pages.History;
 
 /// <summary>The role of a line in a comparison.</summary>
-internal enum LineKind
+public enum LineKind
 {
     /// <summary>The line is in both versions.</summary>
     Same,
@@ -23,7 +23,7 @@ internal enum LineKind
 }
 
 /// <summary>A line of a comparison.</summary>
-internal readonly record struct DiffLine(LineKind Kind, string Text);
+public readonly record struct DiffLine(LineKind Kind, string Text);
 
 /// <summary>Compares two versions of a znode's data or ACL line by line.</summary>
 internal static class LineDiff

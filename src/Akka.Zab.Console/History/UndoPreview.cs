@@ -1,7 +1,10 @@
 using Akka.Zab.Client;
-using Akka.Zab.Pages.Ensemble;
+using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.History;
+
+/// <summary>A znode that an undo overwrites: its present state against the result.</summary>
+internal sealed record Overwrite(string Path, IReadOnlyList<DiffLine> Lines);
 
 /// <summary>What an undo would do, or why it cannot be done.</summary>
 /// <param name="IsPossible">True if the plan can be applied.</param>
@@ -11,24 +14,47 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
 {
     private const int MaxListed = 5;
 
+    /// <summary>The first znodes that it overwrites.</summary>
+    public IReadOnlyList<Overwrite> Overwrites { get; private init; } = [];
+
+    /// <summary>The number of znodes that it leaves as they are, because they were created again.</summary>
+    public int Recreated { get; private init; }
+
+    /// <summary>What the user must accept before it is applied; null if it only reverses the change.</summary>
+    public string? Consent { get; private init; }
+
+    /// <summary>The message after it has been applied.</summary>
+    public string Report { get; private init; } = "";
+
     /// <summary>Describes the plan of an undo.</summary>
     public static UndoPreview Of(UndoTarget target, UndoPlan plan)
     {
         var path = target.Path;
+
         // A note that follows the steps would seem to be about the last of them.
         IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) => First(
-            all, note => note.Path == path && plan.Steps is [] ? note.Message : $"{note.Path}: {note.Message}", rest);
-
+            all,
+            note => (note.Path == path && plan.Steps is [] ? "" : $"{note.Path}: ")
+                + ZxidText.InConsoleForm(note.Message),
+            rest);
         if (plan.Conflicts.Count > 0) return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")]);
+        string[] recreated =
+            [.. from note in plan.Warnings where note.Reason == UndoReason.CreatedSince select note.Path];
         if (plan.TransactionCount == 0)
         {
             string[] reasons = [.. notes(plan.Skipped, "left out"), .. notes(plan.Warnings, "with warnings")];
-            return new UndoPreview(false, reasons is [] ? [$"It is already as it was {target.When}."] : reasons);
+            return new UndoPreview(false, reasons is [] ? [AlreadyUndone(target)] : reasons)
+            {
+                Recreated = recreated.Length,
+            };
         }
+
+        var discards = plan.Steps.Any(step => DiscardsWrites(step, target));
+        var discloses = plan.Warnings.Any(static note => note.Reason == UndoReason.Changed);
         return new UndoPreview(
             true,
             [
-                .. Scope(target, plan),
+                .. Scope(target, plan, discards),
                 .. First(plan.Steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
                 .. notes(plan.Skipped, "left out"),
                 .. notes(plan.Warnings, "with warnings"),
@@ -37,20 +63,91 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
                     ? "Does nothing if someone changes it first."
                     : $"Takes {plan.TransactionCount} transactions, and stops if someone changes one of the znodes first.",
             ],
-            plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)));
+            plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)))
+        {
+            Overwrites = [.. plan.Steps.Where(IsOverwrite).Take(MaxListed).Select(OverwriteOf)],
+            Recreated = recreated.Length,
+            Consent = (discards, discloses) switch
+            {
+                (true, true) => "Discard the later writes, and let more clients read the data",
+                (true, false) => "Discard the later writes",
+                (false, true) => "Let more clients read the data",
+                _ => null,
+            },
+            Report = ReportOf(target, plan, recreated),
+        };
     }
 
+    private static string AlreadyUndone(UndoTarget target) => target.Options.Parts switch
+    {
+        ZnodeDifferences.Data => $"Its data is already as it was {target.When}.",
+        ZnodeDifferences.Acl => $"Its permissions are already as they were {target.When}.",
+        _ => $"It is already as it was {target.When}.",
+    };
+
     /// <summary>Names the time that the undo returns to, and the later writes that it affects.</summary>
-    private static IEnumerable<string> Scope(UndoTarget target, UndoPlan plan)
+    private static IEnumerable<string> Scope(UndoTarget target, UndoPlan plan, bool discards)
     {
         var isSubtree = plan.Steps.Any(step => step.Path != target.Path && ZnodePath.IsWithin(step.Path, target.Path));
-        var what = isSubtree ? "subtree" : "znode";
         var exceptions = plan.Skipped.Count + plan.Warnings.Count > 0 ? ", except as noted below" : "";
-        yield return $"Returns the {what} to how it was {target.When}{exceptions}.";
+        yield return target.Options.Parts switch
+        {
+            ZnodeDifferences.Data => $"Returns the data to how it was {target.When}. The permissions stay as they are.",
+            ZnodeDifferences.Acl => $"Returns the permissions to how they were {target.When}. The data stays as it is.",
+            _ => $"Returns the {(isSubtree ? "subtree" : "znode")} to how it was {target.When}{exceptions}.",
+        };
         if (target.Options.LastValues) yield return "Znodes that were written during the deletion get their last data.";
-        var losesWrites = plan.Steps.Any(step => step is { Actions: not UndoActions.AdvanceCounter, Current: { } now }
-            && ZnodePath.IsWithin(step.Path, target.Path) && now.Stat.ModifiedZxid > target.Undone);
-        if (losesWrites) yield return "Also reverts what was written there after this change.";
+        if (discards) yield return "Also reverts what was written there after this change.";
+    }
+
+    /// <summary>True if a step replaces data or an ACL that was written after the undone change.</summary>
+    private static bool DiscardsWrites(UndoStep step, UndoTarget target)
+    {
+        if (step.Current is not { Stat: var now } || target.Undone is not { } undone
+            || !ZnodePath.IsWithin(step.Path, target.Path))
+        {
+            return false;
+        }
+
+        // An ACL has no zxid, but its version shows whether the undone change was the only one.
+        return ((step.Actions & (UndoActions.SetData | UndoActions.Delete)) != 0 && now.ModifiedZxid > undone)
+            || (step.Actions.HasFlag(UndoActions.SetAcl)
+                && (now.CreatedZxid > undone || now.AclVersion != step.Restored!.Stat.AclVersion + 1));
+    }
+
+    private static bool IsOverwrite(UndoStep step) =>
+        step is { Current: not null, Restored: not null, Actions: not UndoActions.AdvanceCounter };
+
+    private static Overwrite OverwriteOf(UndoStep step)
+    {
+        var (now, then) = (step.Current!, step.Restored!);
+        var result = now with
+        {
+            Data = (step.Actions & (UndoActions.SetData | UndoActions.Create)) != 0 ? then.Data : now.Data,
+            Acl = (step.Actions & (UndoActions.SetAcl | UndoActions.Create)) != 0 ? then.Acl : now.Acl,
+        };
+        return new Overwrite(step.Path, LineDiff.Of(now, result));
+    }
+
+    private static string ReportOf(UndoTarget target, UndoPlan plan, string[] recreated)
+    {
+        var (path, when) = (target.Path, target.When);
+        var changed = plan.Steps.Where(static step => step.Actions != UndoActions.AdvanceCounter).ToList();
+        string[] left = [.. recreated, .. plan.Skipped.Select(static note => note.Path)];
+        var done = target.Options.Parts switch
+        {
+            ZnodeDifferences.Data => $"Restored the data of {path} as it was {when}.",
+            ZnodeDifferences.Acl => $"Restored the permissions of {path} as they were {when}.",
+            _ when changed is [] => $"Advanced the sequence counters in {path}.",
+            _ when changed.TrueForAll(static step => step.Actions == UndoActions.Delete) =>
+                $"Deleted {Names([.. changed.Select(static step => step.Path)])}.",
+            _ when left is [] => $"Restored {path} as it was {when}.",
+            _ => $"Restored {Names([.. changed.Select(static step => step.Path)])} to the state {when}.",
+        };
+        return $"{done}{(left is [] ? "" : $" Left out: {Names(left)}.")} The history records this change too.";
+
+        static string Names(string[] paths) =>
+            Display.List(paths.Length <= 3 ? paths : [.. paths[..2], Display.Count(paths.Length - 2, "more znode")]);
     }
 
     private static IEnumerable<string> First<T>(IReadOnlyList<T> all, Func<T, string> describe, string rest) =>
@@ -69,10 +166,11 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         var permissions = has(UndoActions.SetAcl) ? $"Restores the permissions of {name}." : "";
         if (!has(UndoActions.SetData) || step is not { Current: { } current, Restored: { } restored })
             return permissions.Length > 0 ? permissions : $"Advances the sequence counter of {name}.";
+        var of = name == step.Path ? $" of {name}" : "";
         var what = ValueChange.Of(restored.Data ?? [], current.Data ?? []) switch
         {
-            { Key.Length: > 0, Others: 0, Before: { } value } change => $"Sets {change.Key} back to {value}",
-            { Key.Length: > 0, Others: 0 } change => $"Removes {change.Key}",
+            { Key.Length: > 0, Others: 0, Before: { } value } change => $"Sets {change.Key}{of} back to {value}",
+            { Key.Length: > 0, Others: 0 } change => $"Removes {change.Key}{of}",
             _ => $"Restores the data of {name}",
         };
         var version = Math.Max(current.Stat.Version + 1, step.Counters.Version);

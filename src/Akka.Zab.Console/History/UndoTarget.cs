@@ -17,14 +17,24 @@ internal sealed record UndoTarget(string Path, long Zxid, UndoOptions Options, s
     public static UndoTarget At(ChangeRow row, Moment then, DateTimeOffset now) =>
         new(row.Path, then.Position.Zxid, row.Undo, $"at {then.Label(now)} UTC");
 
-    /// <summary>The undo of one change.</summary>
-    public static UndoTarget Before(HistoryChange change, DateTimeOffset now) =>
-        new(change.Path, change.Zxid - 1, ChangeRow.Of(change).Undo, JustBefore(change, now)) { Undone = change.Zxid };
+    /// <summary>The undo of one change, in only the part of the znode that it has touched.</summary>
+    public static UndoTarget Before(HistoryChange change, DateTimeOffset now) => new(
+        change.Path, change.Zxid - 1, ChangeRow.Of(change).Undo with { Parts = UndoParts.Of(change) },
+        JustBefore(change, now))
+    {
+        Undone = change.Zxid,
+    };
 
     /// <summary>The undo of a deleted subtree that <c>zab history</c> suggests.</summary>
     public static UndoTarget Before(SubtreeDeletion deletion, DateTimeOffset now) => new(
         deletion.Last.Path, deletion.UndoTo, ChangeRow.Of(deletion.Last).Undo with { LastValues = deletion.HasWrites },
-        JustBefore(deletion.First, now));
+        JustBefore(deletion.First, now))
+    {
+        Undone = deletion.Last.Zxid,
+    };
+
+    /// <summary>The same undo, which also overwrites the znodes that were created again.</summary>
+    public UndoTarget Overwriting() => this with { Options = Options with { OverwritesRecreated = true } };
 
     public async Task<UndoPlan> PlanAsync(ZabClient zab, CancellationToken cancellationToken)
     {

@@ -8,7 +8,9 @@ namespace Akka.Zab.Pages.Locks;
 /// <param name="Stuck">The paths of the deadlocked recipes.</param>
 internal sealed record QueueTable(string Id, string Title, string[] Columns, WaitQueue[] Queues, HashSet<string> Stuck)
 {
-    public IEnumerable<WaitQueue> Rows => Queues.Take(LocksPage.MaxRows);
+    /// <summary>Returns the first recipes, and those that a link has expanded.</summary>
+    public IEnumerable<WaitQueue> Rows(string[]? expanded = null) =>
+        Queues.Where((queue, index) => index < LocksPage.MaxRows || expanded?.Contains(queue.Path) == true);
 
     public string Remark => Queues.Length > LocksPage.MaxRows
         ? $"{LocksPage.MaxRows} of {Display.Number(Queues.Length)} shown; zab locks lists all"

@@ -21,14 +21,19 @@ internal sealed class ConsolePages : IPages
     private readonly Recorder _recorder;
     private readonly Lazy<Task<PageServer>> _server;
 
-    private ConsolePages(PortContext context)
+    private ConsolePages(PortContext context, Recording recording)
     {
         if (BlazorScript.WarningFor(Environment.Version.Major) is { } warning) context.Log.Warning("{0}", warning);
-        _recorder = new Recorder(context);
+        _recorder = new Recorder(context, recording: recording);
         _server = new Lazy<Task<PageServer>>(() => PageServer.StartAsync(context, _recorder));
     }
 
-    public static IPages Open(PortContext context) => new ConsolePages(context);
+    /// <summary>Returns what opens the console for each actor system of one server, with the same recording.</summary>
+    public static Func<PortContext, IPages> ForOneServer()
+    {
+        var recording = new Recording();
+        return context => new ConsolePages(context, recording);
+    }
 
     public void Map(IEndpointRouteBuilder routes)
     {

@@ -52,6 +52,25 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
         return new DeletePreview(znodes, obstacles, tree.Zxid);
     }
 
+    /// <summary>Says why the user could not undo the deletion; null if the ACLs would let them.</summary>
+    public string? UndoObstacle(VisibleTree tree)
+    {
+        if (Znodes is not [var (root, _), ..]) return null;
+
+        // Once a znode is gone, its nearest ancestor decides who may see its past.
+        var parent = ZnodePath.Parent(root);
+        if (!tree.May(parent, Permissions.Read)) return $"you lack READ permission on {parent}";
+        if (!tree.May(parent, Permissions.Create)) return $"you lack CREATE permission on {parent}";
+        var isAdmin = tree.May(parent, Permissions.Admin);
+        return Znodes.Select(static znode => znode.Path).FirstOrDefault(HidesHashes) is { } path
+            ? $"the ACL of {path} has password hashes, and you lack ADMIN permission on {(isAdmin ? "it" : parent)}"
+            : null;
+
+        bool HidesHashes(string path) => !(isAdmin && tree.May(path, Permissions.Admin))
+            && tree.Read(new GetAcl(path)) is AclReply { Stat.EphemeralOwner: 0 } reply
+            && reply.Acl.Any(static entry => entry.Scheme == Identities.Digest);
+    }
+
     /// <summary>Deletes the previewed znodes, unless one has changed.</summary>
     /// <param name="zab">The user's session.</param>
     /// <param name="now">The current tree. Only this shows a changed ACL, which has no zxid.</param>

@@ -5,7 +5,8 @@ namespace Akka.Zab.Pages.Znodes;
 /// <summary>The rows of the tree view.</summary>
 /// <param name="All">The rows, without their numbers of children.</param>
 /// <param name="Past">The past tree that has those numbers; null for the present.</param>
-internal sealed record TreeRows(List<TreeRow> All, ITreeListing? Past);
+/// <param name="IsListing">True while rows are still missing.</param>
+internal sealed record TreeRows(List<TreeRow> All, ITreeListing? Past, bool IsListing);
 
 /// <summary>A row of the tree view.</summary>
 /// <param name="Parent">The parent's path; empty for the root.</param>
@@ -36,6 +37,20 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
         if (!path.StartsWith('/')) return -1;
         var wanted = path == "/" ? new TreeRow("", "/", 0) : Of(path);
         return rows.FindIndex(row => row.Name == wanted.Name && row.Parent == wanted.Parent);
+    }
+
+    /// <summary>
+    /// Returns the index of a znode's row. For a missing one, that of its next sibling, its last sibling, or the row
+    /// that stands for its parent. Returns -1 if there is none of these.
+    /// </summary>
+    public static int Nearest(List<TreeRow> rows, string path)
+    {
+        var index = IndexOf(rows, path);
+        if (index >= 0 || path is not ['/', _, ..]) return index;
+        var (parent, name, _) = Of(path);
+        index = rows.FindIndex(row => row.Parent == parent && string.CompareOrdinal(row.Name, name) > 0);
+        if (index < 0) index = rows.FindLastIndex(row => row.Parent == parent);
+        return index >= 0 ? index : Nearest(rows, parent);
     }
 
     /// <summary>Lists the visible rows.</summary>

@@ -9,6 +9,13 @@
             event.preventDefault();
             focusMain();
         }
+        // The details of a selected row follow the whole list, so its link leads straight to their action.
+        const jump = event.target.closest('[data-focus]');
+        if (jump) {
+            event.preventDefault();
+            const details = document.querySelector(jump.dataset.focus);
+            (details?.querySelector('[data-action]:enabled') ?? details)?.focus();
+        }
         event.target.closest('[data-close]')?.closest('dialog').close();
     });
 
@@ -51,7 +58,7 @@
             else {
                 element.showModal();
                 // Enter confirms a plain question, but a risky one leaves the focus on Cancel.
-                if (document.activeElement.matches('[data-close]')) element.querySelector('.btn.main')?.focus();
+                if (document.activeElement.matches('[data-close], pre')) element.querySelector('.btn.main')?.focus();
             }
         }
     }).observe(document.documentElement, { childList: true, subtree: true });

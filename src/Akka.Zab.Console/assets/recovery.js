@@ -75,6 +75,14 @@
     document.addEventListener('click', event => {
         if (event.target.closest('[data-retry]')) delete root.dataset.needs;
     });
+    // Without its connection, Blazor lets the browser load a link, whose error page would end the retries.
+    document.addEventListener('click', event => {
+        const link = event.target.closest('a[href]:not([target], [download], [href^="#"])');
+        if (!link || link.origin !== location.origin || !(isDown || isLost)) return;
+        if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+        event.preventDefault();
+        get(link.href).then(() => location.assign(link.href), () => sawOutage = true);
+    }, true);
     document.addEventListener('input', event => event.target.closest('dialog')?.toggleAttribute('data-edited', true));
     document.addEventListener('close', () => { if (root.dataset.needs === 'dialog') delete root.dataset.needs; }, true);
 

@@ -130,4 +130,22 @@ public sealed class EnsembleEventTests
             ],
             OldestFirst);
     }
+
+    [Fact]
+    public void The_events_continue_with_the_peer_of_a_new_actor_system()
+    {
+        Observe(1, PeerEventKind.LeaderLost, 2);
+        Poll(2, States.Of(3, 0, 2, 3));
+        var before = OldestFirst.ToList();
+
+        _observed.Clear();
+        _log.StartPeer(States.Noon.AddSeconds(60));
+        Poll(61, States.Unknown);
+
+        Assert.Equal([.. before, "Server 1 restarted its actor system."], OldestFirst);
+        Observe(62, PeerEventKind.Serving, 3, epoch: 9);
+        Poll(63, States.Of(3, 3));
+        Assert.Contains(OldestFirst, static text => text.Contains("epoch 9"));
+        Assert.DoesNotContain(OldestFirst, static text => text.Contains("removed") || text.Contains("added"));
+    }
 }

@@ -55,5 +55,50 @@ public class UndoPreviewTests
         Assert.Equal(["It stays."], UndoPreview.Of(Target("/a"), plan).Effects);
     }
 
+    [Theory]
+    [InlineData(6, null)]
+    [InlineData(7, "Discard the later writes")]
+    public void The_present_is_shown_against_the_result_and_later_writes_need_consent(long written, string? consent)
+    {
+        var now = new PastZnode("/a", default) { Data = "new"u8.ToArray(), Stat = new() { ModifiedZxid = written } };
+        var then = now with { Data = "old"u8.ToArray(), Acl = Acl.Open };
+
+        var preview = UndoPreview.Of(Change(ZnodeDifferences.Data), Plan(new("/a", UndoActions.SetData, now, then)));
+
+        Assert.Equal(consent, preview.Consent);
+        Assert.Equal([new(LineKind.Removed, "new"), new(LineKind.Added, "old")], preview.Overwrites.Single().Lines);
+        Assert.StartsWith("Restored the data of /a as it was", preview.Report);
+    }
+
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(2, "Discard the later writes")]
+    public void A_later_change_of_the_ACL_needs_consent(int aclVersion, string? consent)
+    {
+        var now = new PastZnode("/a", default) { Stat = new() { AclVersion = aclVersion, ModifiedZxid = 9 } };
+        var step = new UndoStep("/a", UndoActions.SetAcl, now, new PastZnode("/a", default) { Acl = Acl.Open });
+
+        Assert.Equal(consent, UndoPreview.Of(Change(ZnodeDifferences.Acl), Plan(step)).Consent);
+    }
+
+    [Fact]
+    public void The_report_names_what_was_restored_and_what_was_left()
+    {
+        var preview = UndoPreview.Of(Target("/a"), new UndoPlan
+        {
+            Steps = [new UndoStep("/a/b", UndoActions.Create, null, null)],
+            Transactions = [new Multi([])],
+            Warnings = [new("/a", UndoReason.CreatedSince, ""), new("/a/c", UndoReason.CreatedSince, "")],
+        });
+
+        Assert.Equal(2, preview.Recreated);
+        Assert.StartsWith("Restored /a/b to the state at 14:00 UTC. Left out: /a and /a/c.", preview.Report);
+    }
+
+    private static UndoPlan Plan(UndoStep step) => new() { Steps = [step], Transactions = [new Multi([])] };
+
+    private static UndoTarget Change(ZnodeDifferences part) =>
+        Target("/a") with { Options = new() { Parts = part }, Undone = 6 };
+
     private static UndoTarget Target(string path) => new(path, 5, new UndoOptions(), "at 14:00 UTC");
 }

@@ -65,4 +65,20 @@ public sealed class DeletePreviewTests
         Assert.Empty(DeletePreview.Of(tree, "/a/b").Obstacles);
         Assert.Equal(2, DeletePreview.Of(Of(Znode("/a"), Znode("/a/b")), "/a").InParts(100).TransactionCount);
     }
+
+    [Theory]
+    [InlineData(Permissions.All, Permissions.All, null)]
+    [InlineData(Permissions.All & ~Permissions.Read, Permissions.All, "READ permission on /a")]
+    [InlineData(Permissions.All & ~Permissions.Create, Permissions.All, "CREATE permission on /a")]
+    [InlineData(Permissions.All & ~Permissions.Admin, Permissions.All, "ADMIN permission on /a")]
+    [InlineData(Permissions.All, Permissions.Read, "ADMIN permission on it")]
+    public void A_deletion_that_its_user_could_not_undo_names_the_missing_permission(
+        Permissions onParent, Permissions onLeaf, string? missing)
+    {
+        var tree = Of(
+            Znode("/a", Everyone(onParent)), Znode("/a/b"),
+            Znode("/a/b/leaf", Everyone(onLeaf), new Acl(Permissions.All, "digest", "ann:hash")));
+
+        Assert.Equal(missing, DeletePreview.Of(tree, "/a/b").UndoObstacle(tree)?.Split("you lack ")[1]);
+    }
 }

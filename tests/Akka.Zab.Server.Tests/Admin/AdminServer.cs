@@ -62,7 +62,8 @@ internal sealed class AdminServer : IAsyncDisposable
         {
             if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(Hang.Limit);
             _ = ZooKeeperPort.Get(system);
-            return new AdminServer(folder, system, await AdminPort.OpenAsync(system, metrics, hasPages ? ConsolePages.Open : pages));
+            var port = await AdminPort.OpenAsync(system, metrics, hasPages ? ConsolePages.ForOneServer() : pages);
+            return new AdminServer(folder, system, port);
         }
         catch
         {

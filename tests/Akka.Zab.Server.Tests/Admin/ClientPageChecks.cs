@@ -65,8 +65,26 @@ internal sealed class ClientPageChecks(IPage page, Uri address)
         await Expect(page.Locator("#watches")).ToContainTextAsync("and 5 more");
         await page.ExpectContrastAsync();
         Assert.InRange((await page.Locator(".facts").BoundingBoxAsync())!.Height, 0, 1000);
-        await Expect(page.GetByText("Leadership of a b is free.")).ToBeInViewportAsync();
+        await Expect(page.GetByText("Leadership of a b becomes free.")).ToBeInViewportAsync();
         await Expect(page.GetByText("Close this session…")).ToBeInViewportAsync();
+
+        await page.ButtonNamed("and 6 more znodes").ClickAsync();
+        await Expect(page.Locator(".facts a.mono:not(#watches *)")).ToHaveCountAsync(26);
+        await page.Locator("#sessions .sel button").FocusAsync();
+        await page.Keyboard.PressAsync("Tab");
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(page.ButtonNamed("Close this session…")).ToBeFocusedAsync();
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(page.Locator("dialog")).ToContainTextAsync("Leadership of a b becomes free.");
+        await page.ExpectDialogContrastAsync();
+        await page.Keyboard.PressAsync("Escape");
+
+
+        await page.FindAndGoAsync("/shop/a b", "election");
+        await Expect(page).ToHaveURLAsync($"{address}locks?expand=%2Fshop%2Fa%2520b");
+        await page.ButtonNamed("and 17 more members").ClickAsync();
+        await Expect(page.Locator(".group tbody tr")).ToHaveCountAsync(25);
+        await page.ExpectContrastAsync();
     }
 
     /// <summary>Deadlocks two clients on a lock and a semaphore, and expects the button to wake both.</summary>

@@ -27,6 +27,14 @@ internal sealed class KeyboardPageChecks(IPage page, ZabClient zab)
         await checks.EveryDialogClosesOnEscapeAsync();
         await checks.ADialogKeepsItsTextUntilEnterAsync();
         await checks.BackClosesADialogAsync();
+        await checks.GoToFindsASessionAsync();
+    }
+
+    private async Task GoToFindsASessionAsync()
+    {
+        var id = $"0x{zab.SessionId:x}";
+        foreach (var text in (string[])["127.0.0.1:", id]) await page.FindAndGoAsync(text, result: id);
+        await Expect(page.Locator(".facts")).ToContainTextAsync(id);
     }
 
     private async Task TheSkipLinkStaysOnThePageAsync()

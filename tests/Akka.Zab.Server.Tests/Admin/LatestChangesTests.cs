@@ -35,6 +35,7 @@ public sealed class LatestChangesTests
         await A_loop_of_deletes_is_undone_whole(other);
         await Deletes_of_other_sessions_can_be_included(other);
         await An_older_write_is_undone_with_a_warning();
+        await new UndoPageChecks(_page, server.Address, zab).RunAsync();
     }
 
     [ToolFact]
@@ -157,22 +158,22 @@ public sealed class LatestChangesTests
         await Expect(_page.Locator("#diff .p")).ToHaveTextAsync("4");
         await Expect(Preview).Not.ToContainTextAsync("Also reverts");
         await Paths.Nth(1).ClickAsync();
-        await Expect(_page.Locator("#diff .m")).ToHaveTextAsync("2");
-        await Expect(_page.Locator("#diff .p")).ToHaveTextAsync("3");
+        await Expect(_page.Locator("#diff .m")).ToHaveTextAsync(["2", "4"]);
+        await Expect(_page.Locator("#diff .p")).ToHaveTextAsync(["3", "2"]);
         await Expect(Preview).ToContainTextAsync("Also reverts what was written there after this change.");
-        await UndoAsync("/port");
+        await UndoAsync("/port", discardsWrites: true);
 
         Assert.Equal(["2"], await ReadAsync("/port"));
     }
 
-    private async Task UndoAsync(string path)
+    private async Task UndoAsync(string path, bool discardsWrites = false)
     {
         await Expect(Selected).ToHaveTextAsync(path);
         await Button("Undo…").ClickAsync();
         await Expect(_page.Locator(".effects")).ToContainTextAsync(new Regex(JustBefore));
+        if (discardsWrites) await _page.GetByLabel("Discard the later writes").CheckAsync();
         await Button("Undo the change").ClickAsync();
-        var notice =
-            _page.Locator(".mud-snackbar").Filter(new() { HasText = $"Restored {path} as it was just before" });
+        var notice = _page.Locator(".mud-snackbar").Filter(new() { HasText = $" {path} as it was just before" });
         await notice.GetByRole(AriaRole.Button).ClickAsync();
         await Expect(notice).ToHaveCountAsync(0);
     }

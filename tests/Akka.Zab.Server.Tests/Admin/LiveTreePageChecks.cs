@@ -19,6 +19,7 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
         await checks.ExpandedZnodesAreLiveAsync();
         await checks.TheAddressKeepsTheSearchAndTheFormatAsync();
         await checks.AMissingZnodeLinksToItsHistoryAsync();
+        await checks.TheCursorKeepsItsPlaceAsync();
         await checks.ADeepLinkScrollsAmongManyChildrenAsync();
     }
 
@@ -79,6 +80,38 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
         await page.OpenLiveAsync($"{address}tree?at=/app/old");
         await page.GetByText("Show its history").ClickAsync();
         await Expect(page).ToHaveURLAsync($"{address}history?path=%2Fapp%2Fold");
+    }
+
+    private async Task TheCursorKeepsItsPlaceAsync()
+    {
+        await zab.CreateAsync("/wide", null);
+        await zab.MultiAsync(
+            [.. Enumerable.Range(1000, 5000).Select(static i => new Create($"/wide/n{i}", null, Acl.Open))]);
+        await page.OpenLiveAsync($"{address}tree?at=/wide/n4000");
+        await ExpectCursorAsync("/wide/n4000");
+
+        await page.Locator("#last a.plain").ClickAsync();
+        await Expect(page.Locator("#past")).ToContainTextAsync("as it was at");
+        await ExpectCursorAsync("/wide/n4000");
+        await page.GetByText("Back to now").ClickAsync();
+        await Expect(page.ButtonNamed("Edit")).ToBeEnabledAsync();
+        await ExpectCursorAsync("/wide/n4000");
+        await page.GetByRole(AriaRole.Tree).PressAsync("ArrowDown");
+        await ExpectCursorAsync("/wide/n4001");
+
+        await zab.DeleteAsync("/wide/n4001");
+        await ExpectCursorAsync("/wide/n4002");
+        await page.Keyboard.PressAsync("ArrowDown");
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(page.Locator("h2.path")).ToContainTextAsync("n4003");
+        await page.ButtonNamed("Delete…").ClickAsync();
+        await page.ButtonNamed("Delete").ClickAsync();
+        await Expect(page.Locator("h2.path")).ToHaveTextAsync("/wide");
+        await ExpectCursorAsync("/wide/n4004");
+        await page.GetByRole(AriaRole.Tree).PressAsync("ArrowUp");
+        await ExpectCursorAsync("/wide/n4002");
+
+        Task ExpectCursorAsync(string path) => Expect(page.Locator($"#cursor[title='{path}']")).ToBeInViewportAsync();
     }
 
     private async Task ADeepLinkScrollsAmongManyChildrenAsync()

@@ -31,6 +31,7 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         await checks.DraftsAreRestoredAsync();
         await checks.ARestoredDraftOverwritesNothingAsync();
         await checks.AnEditedDialogDelaysTheReloadAsync();
+        await checks.AMenuClickStaysInTheConsoleAsync();
     }
 
     public static async Task ChangeLoginAsync(IPage page)
@@ -82,12 +83,23 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         await UseAsync(ensemble.Hosts, static zab => zab.CreateAsync("/value", null));
         await page.OpenLiveAsync(checks.Url);
         await checks.EditAsync("draft");
+        var second = await page.Context.NewPageAsync();
+        await using var owner = await ZabClient.ConnectAsync(
+            ensemble.ClientAddress(1), new() { SessionTimeout = TimeSpan.FromSeconds(10) });
+        await owner.CreateAsync("/owned", null, CreateMode.Ephemeral);
+        await second.OpenLiveAsync($"http://127.0.0.1:{checks._port}/sessions?session=0x{owner.SessionId:x}");
+        await second.ButtonNamed("Close this session…").ClickAsync();
+        await Expect(second.Locator("dialog")).ToBeVisibleAsync();
 
         await ensemble.KillAsync(2, 3);
         var outage = Stopwatch.StartNew();
         await Expect(page.Locator(".health")).ToContainTextAsync("no writes");
         await page.ButtonNamed("Save").ClickAsync();
         await Expect(page.Locator(".note[role=alert]")).ToBeVisibleAsync();
+        await second.ButtonNamed("Close the session").ClickAsync();
+        await Expect(second.Locator(".mud-snackbar")).ToContainTextAsync("may or may not have been closed");
+        await second.Locator(".stale a").ClickAsync();
+        await Expect(second.Locator(".can")).ToContainTextAsync("a client may give up its session");
         await Poll.UntilAsync(() => outage.Elapsed > TimeSpan.FromSeconds(60), Hang.Limit, intervalMs: 500);
         await checks.ExpectReloadAsync(async () =>
         {
@@ -99,6 +111,26 @@ internal sealed class RecoveryPageChecks(IPage page) : IAsyncDisposable
         await Expect(page.Locator(".health").GetByText("3 of 3 servers up", new() { Exact = true })).ToBeVisibleAsync();
         await Expect(checks.Editor).ToHaveValueAsync("draft");
         await checks.SaveAsync(ensemble.Hosts, "draft");
+
+        await second.CloseAsync();
+        await page.Locator("nav a[href='']").ClickAsync();
+        await Expect(page.Locator(".ev")).ToContainTextAsync("Server 1 restarted its actor system.");
+        await Expect(page.Locator(".ev")).ToContainTextAsync("Writes have stopped");
+        await Expect(page.Locator("#strip")).ToContainTextAsync("1 up, servers 2 and 3 down");
+    }
+
+    private async Task AMenuClickStaysInTheConsoleAsync()
+    {
+        await page.ButtonNamed("Cancel").ClickAsync();
+        await page.ButtonNamed("Discard").ClickAsync();
+        await Expect(Editor).ToHaveCountAsync(0);
+        await StopAsync();
+
+        var probe = page.WaitForRequestAsync("**/locks");
+        await page.Locator("nav a[href=locks]").ClickAsync();
+
+        Assert.False((await probe).IsNavigationRequest);
+        await ExpectReloadAsync(() => StartAsync());
     }
 
     private async Task AShortInterruptionNeedsNoReloadAsync()

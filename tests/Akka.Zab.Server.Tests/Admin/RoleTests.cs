@@ -90,8 +90,10 @@ public sealed class RoleTests
         await zab.CreateAsync("/mine", [], CreateMode.Ephemeral);
         var reader = new Visitor(server.Pages, new Login(server, "reader:pw"));
 
-        Assert.Contains("needs the role operate", await reader.TryEndAsync(zab.SessionId));
-        Assert.Contains("needs the role operate", await reader.TryOperateAsync("delete", static own => own.DeleteAsync("/mine")));
+        Assert.Contains("needs the role operate", (await reader.TryEndAsync(zab.SessionId))?.Message);
+        Assert.Contains(
+            "needs the role operate",
+            (await reader.TryOperateAsync("delete", static own => own.DeleteAsync("/mine")))?.Message);
         Assert.NotNull(await zab.ExistsAsync("/mine"));
         Assert.Null(await new Visitor(server.Pages, new Login(server, "op:pw")).TryEndAsync(zab.SessionId));
         Assert.StartsWith("Unverified login: bob.", new Visitor(server.Pages, new Login(server, "bob:any")).LoginStatus);

@@ -29,7 +29,7 @@ public sealed class RouteTests(SharedAdminServer shared)
 
         public IPages Open(PortContext context)
         {
-            _console = ConsolePages.Open(context);
+            _console = ConsolePages.ForOneServer()(context);
             return this;
         }
 

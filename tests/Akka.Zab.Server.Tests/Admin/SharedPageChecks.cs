@@ -13,6 +13,15 @@ internal static class SharedPageChecks
         await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
     }
 
+    /// <summary>Searches in "Go to", and follows the result that contains <paramref name="result"/>.</summary>
+    public static async Task FindAndGoAsync(this IPage page, string text, string result)
+    {
+        await Expect(page.Locator("dialog")).ToHaveCountAsync(0);
+        await page.ButtonNamed("Go to a path, client or lock").ClickAsync();
+        await page.Locator("#goto").FillAsync(text);
+        await page.Locator(".go-list a").Filter(new() { HasText = result }).ClickAsync();
+    }
+
     public static ILocator ButtonNamed(this IPage page, string name) =>
         page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 

@@ -23,7 +23,7 @@ public class VisitorTests
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
         var visitor = new Visitor(server.Pages, new AnonymousUser());
         Assert.StartsWith(
-            "To close this session you must be the superuser", await visitor.TryEndAsync(zab.SessionId),
+            "To close this session you must be the superuser", (await visitor.TryEndAsync(zab.SessionId))?.Message,
             StringComparison.Ordinal);
         await zab.CreateAsync("/mine", [], CreateMode.Ephemeral);
 
