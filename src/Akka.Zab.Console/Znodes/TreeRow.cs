@@ -6,7 +6,8 @@ namespace Akka.Zab.Pages.Znodes;
 /// <param name="All">The rows, without their numbers of children.</param>
 /// <param name="Past">The past tree that has those numbers; null for the present.</param>
 /// <param name="IsListing">True while rows are still missing.</param>
-internal sealed record TreeRows(List<TreeRow> All, ITreeListing? Past, bool IsListing);
+/// <param name="Then">The time or zxid that the rows are from; null for the present.</param>
+internal sealed record TreeRows(List<TreeRow> All, ITreeListing? Past, bool IsListing, string? Then);
 
 /// <summary>A row of the tree view.</summary>
 /// <param name="Parent">The parent's path; empty for the root.</param>
