@@ -1,7 +1,10 @@
 using System.Data.Common;
+using Akka.Persistence.Sql.Config;
 using Akka.Zab.History;
+using Akka.Zab.Journal;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
+using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Nemesis;
 
@@ -21,6 +24,9 @@ internal sealed record Segment(long After, IReadOnlyList<TxnBatch> Batches)
 internal sealed class JournalCopy(int server, Func<DbConnection> connect)
 {
     private static readonly HistorySerializer _rows = new(null!);
+
+    private static readonly EventJournalTableConfig _table =
+        JournalRows.ConfigOf(ZabSettings.Reference.GetConfig("akka.zab.journal")).TableConfig.EventJournalTable;
 
     private readonly Lock _lock = new();
     private readonly List<Segment> _earlier = [];
@@ -133,23 +139,42 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         if (_isSuspended) return;
         using var connection = connect();
         connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText =
-            $"""
-            SELECT sequence_number, message, manifest FROM journal
-            WHERE persistence_id = 'zab-{server}' AND sequence_number > {_lastRow} ORDER BY sequence_number
-            """;
-        using var row = command.ExecuteReader();
-        while (row.Read())
+        foreach (var (number, message, manifest) in NewRows(connection))
         {
-            var next = (HistoryEvent)_rows.FromBinary(row.GetFieldValue<byte[]>(1), row.GetString(2));
-            if (_lastRow == 0) RewindTo(row.GetInt64(0));
+            var next = (HistoryEvent)_rows.FromBinary(message, manifest);
+            if (_lastRow == 0) RewindTo(number);
             Apply(next);
-            _lastRow = row.GetInt64(0);
+            _lastRow = number;
             _read.Add((_lastRow, next));
         }
         if (_hasRestarted) _startingPoints.Add(_lastSnapshot);
         _hasRestarted = false;
+    }
+
+    private IEnumerable<(long Number, byte[] Message, string Manifest)> NewRows(DbConnection connection)
+    {
+        // The marker and the table must be of one moment, because a stop moves rows between them.
+        using var command = connection.CreateCommand();
+        TailMarker? marker = null;
+        if (connection is SqliteConnection file)
+        {
+            command.CommandText = "BEGIN";
+            command.ExecuteNonQuery();
+            marker = TailMarker.Find(file, _table, $"zab-{server}");
+        }
+        // A row that was deleted from the tail leaves only its number.
+        command.CommandText =
+            $"""
+            SELECT sequence_number, message, manifest FROM journal
+            WHERE persistence_id = 'zab-{server}' AND sequence_number > {_lastRow} AND manifest NOT IN ('', 'tail/1')
+            ORDER BY sequence_number
+            """;
+        using var row = command.ExecuteReader();
+        while (row.Read())
+            yield return (row.GetInt64(0), row.GetFieldValue<byte[]>(1), row.GetString(2));
+        if (marker is null) yield break;
+        foreach (var next in new TailScan(connection.DataSource, marker).Rows(Math.Max(_lastRow + 1, marker.FirstRow)))
+            yield return (next.SequenceNumber, next.Message, next.Manifest);
     }
 
     private void Apply(HistoryEvent row)

@@ -36,6 +36,7 @@ public static class FileDamage
         var bytes = File.ReadAllBytes(chosen.FullName);
         var layout = chosen.Name.EndsWith("-wal", StringComparison.Ordinal)
             ? LogLayout(bytes)
+            : IsTail(chosen) ? TailLayout(bytes)
             : new Layout(0, PageSizeOf(bytes), bytes.Length);
         using var stream = chosen.Open(FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         if (kind == DamageKind.Truncation)
@@ -58,6 +59,7 @@ public static class FileDamage
     /// <summary>Every file can be chosen, but the journal most often: acknowledged writes depend on it.</summary>
     private static int Weight(FileInfo file) => file.Name switch
     {
+        _ when IsTail(file) => 8,
         "journal.db-wal" => 6,
         "journal.db" => 4,
         _ => file.Length < PageSize || file.Name.EndsWith("-shm", StringComparison.Ordinal) ? 1 : 2,
@@ -91,6 +93,11 @@ public static class FileDamage
         for (var attempt = 0; attempt < 1000 && bytes[offset] == 0; attempt++) offset = random.Next(from, to);
         return offset;
     }
+
+    private static bool IsTail(FileInfo file) => file.Name.StartsWith("journal.db-rows-", StringComparison.Ordinal);
+
+    /// <summary>A file of the journal's tail has a header of 16 bytes, records of at least 48, and then zeros.</summary>
+    private static Layout TailLayout(byte[] file) => new(16, 48, Math.Max(16, file.AsSpan().LastIndexOfAnyExcept((byte)0) + 1));
 
     /// <summary>A write-ahead log is reused after a checkpoint: only the frames with the salt of its header are in use.</summary>
     private static Layout LogLayout(byte[] log)

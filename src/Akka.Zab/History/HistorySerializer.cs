@@ -33,7 +33,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
     private const int AuthorsAt = BatchHeadLength + 4;
 
     /// <summary>Stored with every row; never changed.</summary>
-    public const int Id = 0x5A4142;
+    public const int Id = RowFormat.SerializerId;
 
     public override int Identifier => Id;
 
@@ -65,7 +65,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
                 Write(replaced.Snapshot, replaced.AcceptedEpoch, replaced.CurrentEpoch, replaced.Earlier),
             _ => throw new ArgumentException($"There is no format for a {obj.GetType().Name}."),
         };
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, Crc(Manifest(obj), bytes));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, RowFormat.ChecksumOf(Manifest(obj), bytes));
         return bytes;
     }
 
@@ -102,7 +102,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
 
     /// <summary>True if a row's checksum is right, whether or not this program knows its kind.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> bytes, string manifest) =>
-        bytes.Length >= 4 && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc(manifest, bytes);
+        bytes.Length >= 4 && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == RowFormat.ChecksumOf(manifest, bytes);
 
     private static ReadOnlySpan<byte> Check(ReadOnlySpan<byte> bytes, string manifest) =>
         IsIntact(bytes, manifest)
@@ -200,13 +200,4 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
     private static int Int32(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt32LittleEndian(bytes);
 
     private static long Int64(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadInt64LittleEndian(bytes);
-
-    // The manifest is part of what is checked, so that a row that is taken for another kind is found out.
-    private static uint Crc(string manifest, ReadOnlySpan<byte> bytes)
-    {
-        var crc = Checksum.Crc32C(bytes[4..]);
-        foreach (var character in manifest)
-            crc = (crc * 31) + character;
-        return crc;
-    }
 }

@@ -71,6 +71,41 @@ internal static class SqliteFile
         }
     }
 
+    /// <summary>Moves the rows of a journal's tail, if it has one, into the table.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="plugIn">The plug-in's configuration.</param>
+    /// <param name="owner">The member's persistence id.</param>
+    /// <param name="dropsDamage">True to discard the rows from the first damaged one on.</param>
+    /// <exception cref="ConfigurationException">The files cannot be used; no row is lost.</exception>
+    public static void EmptyTail(string path, Config plugIn, string owner, bool dropsDamage = false)
+    {
+        var config = JournalRows.ConfigOf(ConfigurationFactory.ParseString(
+            $"""
+            connection-string = {MemberDatabases.Quoted(ConnectionString(path))}
+            auto-initialize = off, tag-write-mode = Csv, delete-compatibility-mode = off
+            """).WithFallback(plugIn));
+        try
+        {
+            using (var database = ReadOnlyDatabase.Open(path))
+            {
+                if (database is null || (TailFile.List(path).Count == 0
+                    && TailMarker.Find(database.Connection, config.TableConfig.EventJournalTable, owner) is null))
+                {
+                    return;
+                }
+            }
+
+            using var table = new JournalFile(config, isExclusive: false);
+            using var tail = new JournalTail(table, owner, dropsDamage);
+            tail.Empty(static () => true);
+        }
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException
+            or InvalidDataException or LostRowsException)
+        {
+            throw Unusable(path, e);
+        }
+    }
+
     /// <summary>Creates a file that the settings name with mode 0600, if possible. Otherwise its plug-in reports why not.</summary>
     public static void TryCreate(string path)
     {

@@ -8,15 +8,29 @@ namespace Akka.Zab.Journal;
 /// <summary>A row of the journal as it is stored.</summary>
 internal sealed record StoredRow(long Number, bool IsDeleted, int Serializer, string Manifest, byte[] Bytes);
 
-/// <summary>Reads the journal's table in a SQLite file without an actor system.</summary>
+/// <summary>Reads the journal in a SQLite file and its tail, without an actor system.</summary>
 internal static class JournalRows
 {
     /// <summary>All rows of one server in order, including those that are marked as deleted.</summary>
     /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
+    /// <param name="onDamage">Receives a clause if the rows end at damage in the tail.</param>
     /// <exception cref="SqliteException">The table cannot be read, or lacks a column that the journal writes.</exception>
-    public static IEnumerable<StoredRow> Read(SqliteConnection connection, Config plugIn, string persistenceId)
+    public static IEnumerable<StoredRow> Read(
+        SqliteConnection connection, Config plugIn, string persistenceId, Action<string>? onDamage = null)
     {
         var config = ConfigOf(plugIn);
+        var marker = TailMarker.Find(connection, config.TableConfig.EventJournalTable, persistenceId);
+        foreach (var row in ReadTable(connection, config, persistenceId).Where(row => row.Number != marker?.FirstRow))
+            yield return row;
+        var tail = new TailScan(connection.DataSource, marker);
+        foreach (var row in tail.Rows(marker?.FirstRow ?? 0))
+            yield return new StoredRow(row.SequenceNumber, false, row.Identifier ?? 0, row.Manifest ?? "", row.Message);
+        if (tail.Damage is not null)
+            onDamage?.Invoke(tail.Damage);
+    }
+
+    private static IEnumerable<StoredRow> ReadTable(SqliteConnection connection, JournalConfig config, string persistenceId)
+    {
         var table = config.TableConfig.EventJournalTable;
         if (!SqliteTables.Exists(connection, table.Name))
             yield break;

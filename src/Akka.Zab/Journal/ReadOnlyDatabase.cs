@@ -40,7 +40,12 @@ internal sealed class ReadOnlyDatabase : IDisposable
     {
         var name = Path.GetFileName(path);
         if (Length(path) <= WriteVersionOffset)
-            return Length(WriteAheadLog.Of(path)) > 0 ? $"{name} is missing or empty, but its write-ahead log exists" : null;
+        {
+            return Length(WriteAheadLog.Of(path)) > 0 ? $"{name} is missing or empty, but its write-ahead log exists"
+                : TailFile.List(path).Count > 0 ? $"{name} is missing or empty, but its tail exists"
+                : null;
+        }
+
         using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
         Span<byte> version = stackalloc byte[1];
         RandomAccess.Read(file, version, WriteVersionOffset);

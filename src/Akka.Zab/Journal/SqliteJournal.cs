@@ -16,7 +16,8 @@ namespace Akka.Zab.Journal;
 /// <summary>
 /// An Akka.Persistence journal plug-in that writes the tables of Akka.Persistence.Sql in a SQLite file. It implements the journal
 /// protocol directly and writes synchronously, so replies need no resequencing, and no write times out while it may still commit.
-/// Replays and deletions run in small steps between writes. It blocks its dispatcher during disk I/O.
+/// Replays and deletions run in small steps between writes. It blocks its dispatcher during disk I/O. In a data folder, the
+/// member's newest rows are in a <see cref="JournalTail"/> until the plug-in stops.
 /// </summary>
 internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
 {
@@ -26,6 +27,9 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
 
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(1);
 
+    // A server has 4 s to stop.
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(2.5);
+
     private readonly JournalConfig config;
     private readonly ByteArrayJournalSerializer serializer;
     private readonly ExtendedActorSystem system = (ExtendedActorSystem)Context.System;
@@ -34,7 +38,9 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     private readonly Queue<WriteMessages> held = new();
     private readonly Func<bool> hasWork;
     private readonly bool isExclusive;
+    private readonly string tailOwner;
     private JournalFile? opened;
+    private JournalTail? tail;
 
     /// <param name="config">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     public SqliteJournal(Config config)
@@ -42,6 +48,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         var cell = (ActorCell)Context;
         hasWork = () => cell.HasMessages;
         isExclusive = config.GetBoolean(JournalTable.ExclusiveKey);
+        tailOwner = config.GetString(JournalTail.OwnerKey, "");
         this.config = new JournalConfig(config.WithFallback(SqlPersistence.DefaultJournalConfiguration));
         serializer = new ByteArrayJournalSerializer(
             this.config, system.Serialization, this.config.PluginConfig.TagSeparator, Guid.NewGuid().ToString("N"));
@@ -50,12 +57,14 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     // Opened lazily, so that an error reaches the actor whose request needs the file.
-    private JournalFile File => opened ??= new JournalFile(config, system, isExclusive);
+    private JournalFile File => opened ??= new JournalFile(config, isExclusive);
 
     private string DataSource => new SqliteConnectionStringBuilder(config.ConnectionString).DataSource;
 
     protected override void PostStop()
     {
+        EmptyTail();
+        tail?.Dispose();
         opened?.Dispose();
         ConnectionPool.Close(config.ConnectionString);
         base.PostStop();
@@ -90,6 +99,26 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
     }
 
+    private IJournalStore StoreOf(string id) => id == tailOwner ? tail ??= new JournalTail(File, id) : File;
+
+    private void EmptyTail()
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        try
+        {
+            tail?.Empty(() => TimeProvider.System.GetElapsedTime(began) < StopTime);
+        }
+        catch (Exception e) when (e is IOException or SqliteException or InvalidDataException or TimeoutException
+            or UnauthorizedAccessException or LostRowsException)
+        {
+            log.Warn(
+                "stop",
+                $"The tail of {DataSource} stays in its own files: {e.Message.TrimEnd('.')}. The next start reads "
+                + "them. Before an earlier release or another program opens the folder, start and stop this server "
+                + "again.");
+        }
+    }
+
     /// <summary>Writes and replies. Returns false, without a reply, if the write must be retried.</summary>
     private bool TryWrite(WriteMessages write)
     {
@@ -99,7 +128,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         {
             var rows = Rows(write, refusals);
             if (rows.Count > 0)
-                File.Write(rows);
+                StoreOf(rows[0].PersistenceId).Write(rows);
         }
         catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
@@ -202,7 +231,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     {
         var (id, to) = (replay.PersistenceId, replay.PersistentActor);
         var highest = 0L;
-        foreach (var pause in ReadWithRetries(() => highest = File.Highest(id)))
+        foreach (var pause in ReadWithRetries(() => highest = StoreOf(id).Highest(id)))
             yield return pause;
         var last = Math.Min(replay.ToSequenceNr, highest);
         var (next, left) = (replay.FromSequenceNr, replay.Max);
@@ -216,21 +245,25 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             {
                 var (rows, bytes) = (0, 0);
                 more = false;
-                File.Read(id, next, last, (persistent, length) =>
+                foreach (var row in StoreOf(id).Read(id, next, last))
                 {
-                    foreach (var adapted in AdaptFromJournal(persistent))
+                    foreach (var adapted in AdaptFromJournal(Deserialize(id, row)))
                         to.Tell(new ReplayedMessage(adapted), ActorRefs.NoSender);
-                    next = persistent.SequenceNr + 1;
-                    left--;
-                    bytes += length;
+                    next = row.SequenceNumber + 1;
+                    bytes += row.Message.Length;
                     more = ++rows == StepRows || bytes >= StepBytes;
-                    return !more && left > 0;
-                });
+                    if (--left == 0 || more)
+                        break;
+                }
             }
         }
 
         to.Tell(new RecoverySuccess(highest), Self);
     }
+
+    private Persistent Deserialize(string id, JournalRow row) => new(
+        system.Serialization.Deserialize(row.Message, row.Identifier ?? 0, row.Manifest), row.SequenceNumber, id,
+        row.Manifest, false, ActorRefs.NoSender, row.WriterUuid, row.Timestamp);
 
     /// <summary>
     /// Reads, and retries after a pause while the error is transient. A read can need disk space, because SQLite recovers the file
@@ -267,18 +300,21 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     private IEnumerable<NextStep> Delete(DeleteMessagesTo delete)
     {
         var id = delete.PersistenceId;
-        var (next, last) = File.Extent(id, delete.ToSequenceNr);
+        var store = StoreOf(id);
+        var (next, last) = store.Extent(id, delete.ToSequenceNr);
         for (var rows = 16L; last > 0 && next < last;)
         {
             next = Math.Min(next + rows, last);
             var began = system.Scheduler.HighResMonotonicClock;
-            File.DeleteBefore(id, next);
+            store.DeleteBefore(id, next);
             rows = system.Scheduler.HighResMonotonicClock - began < StepTime ? rows * 2 : Math.Max(rows / 2, 1);
             yield return NextStep.Instance;
         }
 
         if (last > 0)
-            File.MarkDeleted(id, last);
+            store.MarkDeleted(id, last);
+        while (store == tail && tail.TryDeleteFile())
+            yield return NextStep.Instance;
         delete.PersistentActor.Tell(new DeleteMessagesSuccess(delete.ToSequenceNr), Self);
     }
 

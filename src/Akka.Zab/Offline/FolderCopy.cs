@@ -132,7 +132,7 @@ internal sealed class FolderCopy : IDisposable
         if (RealPath.OfDatabase(database) is var target && target != database && !File.Exists(target))
             throw new BackupException(
                 $"{database} is a link to {target}, which cannot be reached. Check its mount and its permissions.");
-        return DatabaseFiles.Suffixes.Select(suffix => (Name: name + suffix, File: target + suffix))
+        return DatabaseFiles.SuffixesOf(target).Select(suffix => (Name: name + suffix, File: target + suffix))
             .Where(part => target == database ? entries.Contains(part.Name) : File.Exists(part.File));
     }
 

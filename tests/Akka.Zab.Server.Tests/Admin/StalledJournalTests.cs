@@ -25,7 +25,11 @@ public sealed class StalledJournalTests
         await other.OpenAsync(timeout.Token);
         await using var writeLock = other.BeginTransaction(deferred: false);
 
-        var write = client.CreateAsync("/waits", []);
+        // The journal needs its database only for the next file of its tail.
+        var write = Task.Run(async () =>
+        {
+            for (var i = 0; i < 6; i++) await client.CreateAsync($"/waits-{i}", new byte[1_000_000]);
+        });
         await Poll.UntilAsync(
             async () => (await server.AskAsync("/health/ready")).Status != HttpStatusCode.OK, Hang.Limit);
 

@@ -19,7 +19,7 @@ internal sealed record Scenario(string Name, int Shared, int Missed, int ValueBy
 
     private const int Znodes = 150, Pipelined = 5;
 
-    // More than 4 MiB of writes cause a checkpoint of the write-ahead log.
+    // More than 4 MiB of writes start a second file of the journal's tail.
     private static readonly Scenario[] _shapes =
     [
         new("no snapshot yet", Shared: 20, Missed: 100, ValueBytes: 20),

@@ -119,7 +119,7 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
         => CountAsync("mixed", every: 10, windows: 20, working: 1800, all: 7000);
 
     /// <summary>
-    /// A window is one batch of 64 writes, and costs 130 calls, most of them SQLite's on three servers: 1,860 to 2,200, and
+    /// A window is one batch of 64 writes, and costs at most 130 calls on three servers: 1,860 to 2,200, and
     /// 3,200 to 5,400.
     /// </summary>
     [ToolFact(SystemCalls.Strace)]

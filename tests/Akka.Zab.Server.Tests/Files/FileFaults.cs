@@ -12,13 +12,14 @@ internal enum FileCall
 /// <summary>Fails one system call of the current thread, in a process that has preloaded the library.</summary>
 internal sealed class FileFaults(FileCall call, int position, int error = FileFaults.EIO)
 {
-    public const int EIO = 5, EBADF = 9;
+    public const int EIO = 5, EBADF = 9, ENOSPC = 28;
 
     public const string Source = """
         #define _GNU_SOURCE
         #include <errno.h>
         #include <fcntl.h>
         #include <sys/syscall.h>
+        #include <sys/uio.h>
         #include <unistd.h>
 
         static __thread int kind, left, error;
@@ -27,6 +28,12 @@ internal sealed class FileFaults(FileCall call, int position, int error = FileFa
 
         ssize_t pwrite64(int f, const void *b, size_t n, off64_t at) {
             return fails(0) ? -1 : syscall(SYS_pwrite64, f, b, n, at);
+        }
+        ssize_t pwritev64(int f, const struct iovec *v, int n, off64_t at) {
+            if (!fails(0)) return syscall(SYS_pwritev, f, v, n, at, 0);
+            syscall(SYS_pwritev, f, v, n - 1, at, 0);
+            errno = error;
+            return -1;
         }
         int fsync(int f) { return fails(1) ? -1 : syscall(SYS_fsync, f); }
         int fdatasync(int f) { return fails(1) ? -1 : syscall(SYS_fdatasync, f); }

@@ -1,105 +1,133 @@
-using Akka.Actor;
-using Akka.Configuration;
-using Akka.Persistence.Sql.Journal.Types;
-using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
+using static Akka.Zab.Testing.TailedJournal;
 
 namespace Akka.Zab.Server.Tests.Files;
 
-/// <summary>Fails each sync of the journal in turn. Runs in the process of <see cref="FailingDiskTests"/>.</summary>
-internal sealed class JournalSyncFaults(ExtendedActorSystem system, string root)
+/// <summary>Fails each sync and write of the journal in turn. Runs in the process of <see cref="FailingDiskTests"/>.</summary>
+internal sealed class JournalSyncFaults(string root)
 {
-    private const string Id = "zab-1";
-    private const int AboveCheckpoint = 5 << 20;
+    private static readonly byte[] Full = new byte[FileBytes], Small = [1];
 
     public static void Run(string root)
     {
-        using var system = ActorSystem.Create("journal", "akka.loglevel = OFF");
-        var faults = new JournalSyncFaults((ExtendedActorSystem)system, root);
-        Assert.Equal(1, faults.FailEachSync(1, file => file.Write([Row(2)])));
-        Assert.Equal(1, faults.FailEachSync(1, file => file.Write([Row(2), Row(3)])));
-        Assert.Equal(1, faults.FailEachSync(1, file => file.MarkDeleted(Id, 1)));
-        // A checkpoint also syncs the log and the database, and the next commit syncs the log's new header.
-        Assert.Equal(3, faults.FailEachSync(1, file => file.Write([Row(2, AboveCheckpoint)])));
-        Assert.Equal(2, faults.FailEachSync(AboveCheckpoint, file => file.MarkDeleted(Id, 1)));
+        var faults = new JournalSyncFaults(root);
+        Assert.Equal(1, faults.FailEach([Small], journal => journal.Write(Small)));
+        Assert.Equal(1, faults.FailEach([Small], journal => journal.Write(Small, Small)));
+        // A new file, its name and the marker come before the commit.
+        Assert.Equal(4, faults.FailEach([Small, Full, Full], journal => journal.Write(Small)));
+        Assert.InRange(faults.FailEach([], journal => journal.Write(Small)), 5, 8);
+        Assert.InRange(faults.FailEach([Full, Full, Small], journal => journal.Delete(2)), 2, 4);
+        Assert.InRange(faults.FailEach([Full, Full, Small], journal => journal.Tail.Empty(() => true)), 5, 7);
+        faults.StartWritesTheLastCommitAgain();
         faults.StartBesideAReader();
     }
 
-    private static JournalRow Row(long number, int bytes = 1) =>
-        new() { PersistenceId = Id, SequenceNumber = number, Message = new byte[bytes], Manifest = "" };
-
     /// <summary>Returns the number of syncs in a change.</summary>
-    private int FailEachSync(int bytesBefore, Action<JournalFile> change)
+    private int FailEach(byte[][] before, Action<TailedJournal> change)
     {
+        using var undisturbed = Open(before);
+        change(undisturbed);
+        for (var position = 1; FillsDisk(position, before, change, undisturbed.Read()); position++)
+            continue;
         for (var position = 1; ; position++)
         {
-            var path = Path.Combine(root, Path.GetRandomFileName());
-            using var file = Open(path);
-            file.Write([Row(1, bytesBefore)]);
+            using var journal = Open(before);
             var faults = new FileFaults(FileCall.Sync, position);
 
-            var failure = faults.Run(() => change(file));
+            var failure = faults.Run(() => change(journal));
 
-            Assert.True(faults.WasInjected ? failure is SyncFailedException : failure is null, $"{failure}");
+            Assert.True(faults.WasInjected ? failure is SyncFailedException : failure is null, $"{position}: {failure}");
             if (!faults.WasInjected) return position - 1;
-            AssertUnusable(file, path);
-            AssertStartEmptiesLog(path);
+            AssertUnusable(journal);
+            AssertStarts(journal.Folder, before);
         }
     }
 
-    private static void AssertUnusable(JournalFile file, string path)
+    /// <summary>A full disk loses nothing, and the change succeeds once there is room. False after the last write.</summary>
+    private bool FillsDisk(int position, byte[][] before, Action<TailedJournal> change, List<byte[]> expected)
     {
-        var (log, retry) = (OpenFile.ReadAllBytes(WriteAheadLog.Of(path)), new FileFaults(FileCall.Sync, 1));
+        using var journal = Open(before);
+        var faults = new FileFaults(FileCall.Write, position, FileFaults.ENOSPC);
+
+        if (faults.Run(() => change(journal)) is { } failure)
+        {
+            Assert.True(failure is SqliteException && DatabaseLoss.IsTransient(failure), $"{position}: {failure}");
+            AssertStarts(journal.CopyTo(NewFolder()), before);
+            change(journal);
+        }
+
+        var found = Verify(journal.CopyTo(NewFolder()));
+        Assert.Null(found.Damage);
+        Assert.Equal(expected, found.Messages);
+        return faults.WasInjected;
+    }
+
+    private static void AssertUnusable(TailedJournal journal)
+    {
+        var (files, retry) = (FilesIn(journal.Folder), new FileFaults(FileCall.Sync, 1));
         Assert.Null(retry.Run(() =>
         {
-            Assert.Throws<SyncFailedException>(() => file.Write([Row(2)]));
-            Assert.Throws<SyncFailedException>(() => file.DeleteBefore(Id, 1));
-            Assert.Throws<SyncFailedException>(() => file.MarkDeleted(Id, 1));
-            Assert.Throws<SyncFailedException>(() => file.Highest(Id));
-            file.Dispose();
-            ConnectionPool.Close(SqliteFile.ConnectionString(path));
+            Assert.Throws<SyncFailedException>(() => journal.Tail.Write([Row(2, Small)]));
+            Assert.Throws<SyncFailedException>(() => journal.Tail.DeleteBefore(Id, 1));
+            Assert.Throws<SyncFailedException>(() => journal.Tail.MarkDeleted(Id, 1));
+            Assert.Throws<SyncFailedException>(() => journal.Tail.Highest(Id));
+            Assert.Throws<SyncFailedException>(() => journal.Tail.Empty(() => true));
         }));
         Assert.False(retry.WasInjected);
-        Assert.True(log.AsSpan().SequenceEqual(OpenFile.ReadAllBytes(WriteAheadLog.Of(path))));
+        Assert.Equal(files, FilesIn(journal.Folder));
+        journal.Dispose();
     }
 
-    private void AssertStartEmptiesLog(string path)
+    private static void AssertStarts(string folder, byte[][] acknowledged)
     {
-        Assert.Null(WriteAheadLog.FindDamage(WriteAheadLog.Of(path)));
-        Assert.IsType<SyncFailedException>(new FileFaults(FileCall.Sync, 1).Run(() => Open(path)));
-        using var file = Open(path);
-        Assert.Equal(0, new FileInfo(WriteAheadLog.Of(path)).Length);
-        Assert.InRange(file.Highest(Id), 1, 3);
-        file.Write([Row(file.Highest(Id) + 1)]);
+        var log = WriteAheadLog.Of(DatabaseIn(folder));
+        Assert.Null(WriteAheadLog.FindDamage(log) ?? Verify(folder).Damage);
+        using var journal = new TailedJournal(folder);
+        Assert.Equal(0, new FileInfo(log).Length);
+        Assert.InRange(journal.Last, acknowledged.Length, acknowledged.Length + 2);
+        Assert.Equal(acknowledged.TakeLast(1), journal.Read(1, acknowledged.Length).TakeLast(1));
+        journal.Write(Small);
     }
 
-    /// <summary>A backup tool prevents the checkpoint, so the start must write the log again.</summary>
+    /// <summary>After a failed sync, only a new write makes the kernel store the page.</summary>
+    private void StartWritesTheLastCommitAgain()
+    {
+        using var journal = Open([Small]);
+        journal.Dispose();
+        new TailedJournal(journal.Folder).Dispose();
+        var file = FilesIn(journal.Folder).Single();
+        var calls = new[] { FileCall.Write, FileCall.Sync }.Select(call => Enumerable.Range(1, 20).Any(position =>
+            new FileFaults(call, position).Run(() => new TailedJournal(journal.Folder).Dispose()) is IOException e
+            && e.Message.Contains(Path.GetFileName(file), StringComparison.Ordinal)));
+
+        Assert.Equal([true, true], calls);
+    }
+
+    /// <summary>A backup tool prevents the checkpoints.</summary>
     private void StartBesideAReader()
     {
-        var path = Path.Combine(root, "read.db");
-        using var reader = new SqliteConnection($"{SqliteFile.ConnectionString(path)};Pooling=False");
-        using (var first = Open(path))
-        {
-            reader.Open();
-            using var read = new SqliteCommand("BEGIN; SELECT count(*) FROM journal", reader);
-            read.ExecuteScalar();
-            first.Write([Row(1)]);
-        }
-        File.SetLastWriteTimeUtc(WriteAheadLog.Of(path), DateTime.UnixEpoch);
+        using var first = Open([]);
+        using var reader = new SqliteConnection($"Data Source={DatabaseIn(first.Folder)};Pooling=False");
+        reader.Open();
+        using var read = new SqliteCommand("BEGIN; SELECT count(*) FROM journal", reader);
+        read.ExecuteScalar();
+        first.Write(Full);
+        first.Dispose();
 
-        using var file = Open(path);
+        using var journal = new TailedJournal(first.Folder);
 
-        Assert.NotEqual(DateTime.UnixEpoch, File.GetLastWriteTimeUtc(WriteAheadLog.Of(path)));
-        file.Write([Row(2, AboveCheckpoint)]);
-        Assert.Equal(2, file.Highest(Id));
-        Assert.Null(WriteAheadLog.FindDamage(WriteAheadLog.Of(path)));
+        journal.Write(Small);
+        journal.Tail.Empty(() => true);
+        Assert.Equal([Full, Small], journal.Read());
     }
 
-    private JournalFile Open(string path)
+    private string NewFolder() => Path.Combine(root, Path.GetRandomFileName());
+
+    private TailedJournal Open(byte[][] commits)
     {
-        var plugIn = ConfigurationFactory.ParseString($"connection-string = \"{SqliteFile.Prepare(path).Escaped()}\"")
-            .WithFallback(ZabSettings.Reference.GetConfig("akka.zab.journal"));
-        return new JournalFile(JournalRows.ConfigOf(plugIn), system, isExclusive: true);
+        var journal = new TailedJournal(NewFolder());
+        Array.ForEach(commits, message => journal.Write(message));
+        return journal;
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
@@ -13,7 +12,7 @@ namespace Akka.Zab.Server.Tests.Files;
 public sealed class PowerCutTests
 {
     [ToolFact(LoopDisk.Mkfs, LoopDisk.LoopControl)]
-    public async Task The_device_has_every_acknowledged_row_across_checkpoints_and_an_election()
+    public async Task The_device_has_every_acknowledged_row_across_files_and_an_election()
     {
         if (!Environment.IsPrivilegedProcess) throw new MissingException("Loop devices need root.");
         await using var servers = new ServerProcesses();
@@ -21,14 +20,14 @@ public sealed class PowerCutTests
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
 
-        await CutAcrossACheckpointAsync(servers, disk);
+        await CutAcrossFilesAsync(servers, disk);
         await servers.SettledAsync();
         var leader = await servers.LeaderAsync();
         await servers.KillAsync(leader);
         servers.Start(leader);
         await servers.SettledAsync();
         await CutAsync(servers, disk);
-        await CutAcrossACheckpointAsync(servers, disk);
+        await CutAcrossFilesAsync(servers, disk);
     }
 
     /// <summary>Such a file has no WAL, so a commit is durable only once its rollback journal is deleted.</summary>
@@ -57,17 +56,17 @@ public sealed class PowerCutTests
         Assert.Equal(1L, query.ExecuteScalar());
     }
 
-    private static async Task CutAcrossACheckpointAsync(ServerProcesses servers, LoopDisk disk)
+    private static async Task CutAcrossFilesAsync(ServerProcesses servers, LoopDisk disk)
     {
         using var client = new RawClient([servers.Ports[0]]);
         await client.CreateAsync("/value", []);
-        var checkpoints = Checkpoints(disk);
+        var newest = NewestFile(disk);
         foreach (var bytes in (int[])[128, 100_000, 128])
         {
             await WriteAsync(bytes);
             await Task.WhenAll(WriteAsync(bytes), CutAsync(servers, disk));
         }
-        Assert.NotEqual(checkpoints, Checkpoints(disk));
+        Assert.NotEqual(newest, NewestFile(disk));
 
         async Task WriteAsync(int bytes)
         {
@@ -101,6 +100,5 @@ public sealed class PowerCutTests
         Assert.Null(new StorageCheck(ZabSettings.Read(config), config, files).Run(acknowledged));
     }
 
-    private static int Checkpoints(LoopDisk disk) =>
-        BinaryPrimitives.ReadInt32BigEndian(OpenFile.ReadAllBytes($"{disk.Folder}/journal.db-wal").AsSpan(12));
+    private static long NewestFile(LoopDisk disk) => TailFile.List($"{disk.Folder}/journal.db")[^1];
 }

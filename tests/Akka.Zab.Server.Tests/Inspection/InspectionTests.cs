@@ -75,7 +75,7 @@ public sealed class InspectionTests(ScriptServer server) : IClassFixture<ScriptS
         Assert.Contains("in use by a running server", refusal.Message);
         // The files of an idle server are those that a crash would leave. Another process copies them, to keep SQLite's locks.
         await server.RunAsync($"cp -r '{server.Folder}' '{Data}'");
-        Assert.NotEqual(0, new FileInfo(Path.Combine(Data, "journal.db-wal")).Length);
+        Assert.NotEmpty(TailedJournal.FilesIn(Data));
         var before = Hashes();
 
         var transactions = await ZabAsync(0, "inspect", Data, "--transactions");

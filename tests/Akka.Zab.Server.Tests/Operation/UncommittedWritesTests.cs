@@ -18,7 +18,11 @@ public sealed class UncommittedWritesTests
         Assert.Equal(0, (await AskAsync()).ExitCode);
 
         var journals = ensemble.Servers.Keys.Where(id => id != leader).Select(id => Lock(ensemble.DataOf(id))).ToList();
-        var writing = zab.CreateAsync("/pending", []);
+        // A journal needs its database only for the next file of its tail.
+        var writing = Task.Run(async () =>
+        {
+            for (var i = 0; i < 6; i++) await zab.CreateAsync($"/pending-{i}", new byte[1_000_000]);
+        });
         var refusal = await Poll.ForAsync(AskAsync, static answer => answer.ExitCode == 1, TimeSpan.FromSeconds(15));
         journals.ForEach(static journal => journal.Dispose());
 

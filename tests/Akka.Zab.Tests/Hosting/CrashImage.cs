@@ -41,18 +41,10 @@ public class CrashImage : IAsyncLifetime
         await system.Terminate();
         Assert.Null(await member.WhenStopped);
 
-        // A second run takes no snapshot, so that nothing changes the files while they are copied.
-        system = ActorSystem.Create("zab", ConfigOf(Path.Combine(root, "stopped"), "akka.zab.snapshot.every-transactions = 100000"));
-        await using (var client = await ZabClient.ConnectAsync(system, []))
-        {
-            for (var i = 0; i < 20; i++)
-                await client.SetDataAsync("/w0", System.Text.Encoding.ASCII.GetBytes($"change-{i:00}"));
-        }
-
-        var history = (await Zab.Get(system).Actors).History;
-        Assert.NotEqual(0, (await history.Ask<HistoryStatus>(new GetHistoryStatus())).SnapshotZxid);
-        Copy(Path.Combine(root, "stopped"), Path.Combine(root, "crashed"));
-        await system.Terminate();
+        var named = Path.Combine(root, "named");
+        Copy(Path.Combine(root, "stopped"), named);
+        await CrashAsync(Path.Combine(root, "stopped"), "crashed", "");
+        await CrashAsync(named, "logged", NamedJournal(named));
     }
 
     public Task DisposeAsync()
@@ -68,6 +60,21 @@ public class CrashImage : IAsyncLifetime
         Copy(Path.Combine(root, crashed ? "crashed" : "stopped"), folder);
         return folder;
     }
+
+    /// <summary>A new copy of a crashed folder whose last rows are in the write-ahead log, as in release 0.14.</summary>
+    public string FolderWithoutTail()
+    {
+        var folder = Path.Combine(root, Guid.NewGuid().ToString("N"));
+        Copy(Path.Combine(root, "logged"), folder);
+        return folder;
+    }
+
+    /// <summary>The only file of a crashed folder's tail.</summary>
+    public static string TailIn(string folder) => Directory.GetFiles(folder, "*journal.db-rows-*").Single();
+
+    /// <summary>The setting that names a folder's journal, which then gets no tail.</summary>
+    public static string NamedJournal(string folder) =>
+        $"akka.zab.journal.connection-string = \"Data Source={Path.Combine(folder, "journal.db").Escaped()}\"";
 
     /// <summary>The configuration of a single server.</summary>
     public static Config ConfigOf(string folder, string more = "") => ConfigurationFactory.ParseString(
@@ -104,6 +111,22 @@ public class CrashImage : IAsyncLifetime
         // SQLite rebuilds the index of the log, and closing it here would release the server's locks on it.
         foreach (var file in Directory.GetFiles(from).Where(static file => Path.GetFileName(file) is not ("lock" or [.., 's', 'h', 'm'])))
             File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+    }
+
+    /// <summary>Takes no snapshot, so that nothing changes the files while they are copied.</summary>
+    private async Task CrashAsync(string folder, string image, string settings)
+    {
+        var system = ActorSystem.Create("zab", ConfigOf(folder, $"akka.zab.snapshot.every-transactions = 100000\n{settings}"));
+        await using (var client = await ZabClient.ConnectAsync(system, []))
+        {
+            for (var i = 0; i < 20; i++)
+                await client.SetDataAsync("/w0", System.Text.Encoding.ASCII.GetBytes($"change-{i:00}"));
+        }
+
+        var history = (await Zab.Get(system).Actors).History;
+        Assert.NotEqual(0, (await history.Ask<HistoryStatus>(new GetHistoryStatus())).SnapshotZxid);
+        Copy(folder, Path.Combine(root, image));
+        await system.Terminate();
     }
 }
 

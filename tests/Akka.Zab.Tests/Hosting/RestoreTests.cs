@@ -122,13 +122,34 @@ public sealed class RestoreTests(CrashImage image) : IClassFixture<CrashImage>, 
             Assert.Equal((0L, VoteState.New), (stored.History.LastZxid, stored.History.Vote));
     }
 
-    [Theory]
-    [InlineData(0)]
-    [InlineData(50)]
-    public async Task A_single_server_whose_journal_has_lost_its_end_starts_after_a_forced_recovery(int sequenceNumbers)
+    [Fact]
+    public async Task A_forced_recovery_salvages_the_readable_rows_of_a_tail_that_was_moved_aside()
     {
         var folder = image.Folder();
-        CrashImage.FlipBit(Path.Combine(folder, "journal.db-wal"), "change-10");
+        CrashImage.FlipBit(CrashImage.TailIn(folder), "change-10");
+        var files = new DatabaseFiles(Path.Combine(folder, "journal.db"), Path.Combine(folder, "snapshots.db"));
+        files.MoveTo("damaged-1");
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        var aside = File.ReadAllBytes(CrashImage.TailIn(files.FolderFor("damaged-1")));
+
+        await using (var stored = await StoredData.OpenAsync(CrashImage.ConfigOf(folder), salvages: true))
+            await stored.BeginAsync(new Jump());
+
+        var system = _ensemble.Servers[1] = ActorSystem.Create("zab", CrashImage.ConfigOf(folder));
+        await using var client = await ZabClient.ConnectAsync(system, []);
+        Assert.Equal("change-09", Encoding.ASCII.GetString((await client.GetDataAsync("/w0")).Data!));
+        Assert.Equal(aside, File.ReadAllBytes(CrashImage.TailIn(files.FolderFor("damaged-1"))));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(50, true)]
+    [InlineData(0, false)]
+    public async Task A_single_server_whose_journal_has_lost_its_end_starts_after_a_forced_recovery(
+        int sequenceNumbers, bool hasTail)
+    {
+        var folder = hasTail ? image.Folder() : image.FolderWithoutTail();
+        CrashImage.FlipBit(hasTail ? CrashImage.TailIn(folder) : Path.Combine(folder, "journal.db-wal"), "change-10");
         await using (var stored = await StoredData.OpenAsync(CrashImage.ConfigOf(folder)))
         {
             Assert.Contains("is damaged", stored.Damage);

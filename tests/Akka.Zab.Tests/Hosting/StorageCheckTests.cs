@@ -33,7 +33,7 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
     {
         foreach (var lose in new Action<string>[] { File.Delete, static path => File.WriteAllBytes(path, []) })
         {
-            var folder = image.Folder(crashed);
+            var folder = crashed ? image.FolderWithoutTail() : image.Folder(crashed);
             lose(Path.Combine(folder, file));
             Assert.StartsWith(reason, Check(folder)?.Reason);
         }
@@ -43,7 +43,7 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
     [Trait("Tier", "System")]
     public void A_flipped_bit_in_the_log_is_found_without_the_mark_and_the_files_stay_as_they_are()
     {
-        var folder = image.Folder();
+        var folder = image.FolderWithoutTail();
         File.Delete(Path.Combine(folder, "high-water-mark"));
         CrashImage.FlipBit(Path.Combine(folder, "journal.db-wal"), "change-10");
         var before = Contents(folder);
@@ -59,15 +59,20 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
     [Trait("Tier", "System")]
     [InlineData("none", "^$")]
     [InlineData("flipped", "committed transactions follow it")]
+    [InlineData("tail flipped", "committed rows follow it")]
+    [InlineData("tail left behind", "-rows-[0-9]+ is missing|of the journal is missing")]
     [InlineData("emptied", "is missing or empty, but its write-ahead log exists")]
     [InlineData("log left behind", "the journal ends at row")]
     [InlineData("only the index", "its index shows that it was in use")]
     public void A_start_and_an_inspection_check_linked_databases_at_their_targets(string fault, string reason)
     {
-        var folder = image.Folder();
+        var folder = fault is "flipped" or "log left behind" ? image.FolderWithoutTail() : image.Folder();
         var journal = CrashImage.Link(folder, "journal.db");
         CrashImage.Link(folder, "snapshots.db");
         if (fault == "flipped") CrashImage.FlipBit($"{journal}-wal", "change-10");
+        var disk = Path.GetDirectoryName(journal)!;
+        if (fault == "tail flipped") CrashImage.FlipBit(CrashImage.TailIn(disk), "change-10");
+        if (fault == "tail left behind") File.Move(CrashImage.TailIn(disk), Path.Combine(folder, "left"));
         if (fault == "emptied") File.WriteAllBytes(journal, []);
         if (fault == "log left behind") File.Move($"{journal}-wal", Path.Combine(folder, "journal.db-wal"));
         if (fault == "only the index")
@@ -104,11 +109,14 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
         var target = CrashImage.Link(folder, "journal.db");
         var files = new DatabaseFiles(Path.Combine(folder, "journal.db"), Path.Combine(folder, "snapshots.db"));
         var before = Contents(folder);
+        Assert.Equal(4, before.Length);
 
         if (moves) files.MoveTo("aside");
         else files.CopyTo("aside");
 
         Assert.Equal((moves, moves), (new FileInfo(target).Length == 0, !File.Exists($"{target}-wal")));
+        Assert.Equal(moves, TailFile.List(target).Count == 0);
+        File.WriteAllText(TailFile.PathOf(target, 1), "of the journal that is replaced");
         files.ReplaceWith(files.In("aside"));
         Assert.Equal(before, Contents(files.FolderFor("aside")));
         Assert.Equal(before, Contents(folder));
@@ -140,7 +148,7 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
     [Fact]
     public void A_torn_last_write_is_damage_only_if_it_was_acknowledged()
     {
-        var folder = image.Folder();
+        var folder = image.FolderWithoutTail();
         using (var log = File.OpenWrite(Path.Combine(folder, "journal.db-wal")))
             log.SetLength(log.Length - 100);
         Assert.StartsWith("the journal ends at row", Check(folder)?.Reason);
@@ -148,6 +156,60 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
         using (var mark = new HighWaterMark(Path.Combine(folder, "high-water-mark"), 1))
             mark.Advance(mark.Initial.Row - 1);
         Assert.Null(Check(folder));
+    }
+
+    [Fact]
+    public void A_torn_last_commit_of_the_tail_is_damage_only_if_it_was_acknowledged()
+    {
+        var folder = image.Folder();
+        var bytes = File.ReadAllBytes(CrashImage.TailIn(folder));
+        bytes[bytes.AsSpan().LastIndexOfAnyExcept((byte)0)] = 0;
+        File.WriteAllBytes(CrashImage.TailIn(folder), bytes);
+        Assert.StartsWith("the journal ends at row", Check(folder)?.Reason);
+
+        using (var mark = new HighWaterMark(Path.Combine(folder, "high-water-mark"), 1))
+            mark.Advance(mark.Initial.Row - 1);
+        Assert.Null(Check(folder));
+    }
+
+    [Theory]
+    [InlineData("flipped", "is invalid, and committed rows follow it", true)]
+    [InlineData("deleted", "is missing", true)]
+    [InlineData("older table", "does not continue journal.db", true)]
+    [InlineData("no table", "journal.db is missing or empty, but its tail exists", false)]
+    [InlineData("changed marker", "has a wrong checksum", false)]
+    public void Damage_to_the_tail_is_found_without_the_mark(string fault, string reason, bool hasReadableRows)
+    {
+        var folder = image.Folder();
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        if (fault == "flipped") CrashImage.FlipBit(CrashImage.TailIn(folder), "change-10");
+        if (fault == "deleted") File.Delete(CrashImage.TailIn(folder));
+        if (fault == "older table") Ask(folder, "journal.db", "DELETE FROM journal WHERE manifest = 'tail/1'");
+        if (fault == "changed marker")
+            Ask(folder, "journal.db", "UPDATE journal SET message = zeroblob(28) WHERE manifest = 'tail/1'");
+        if (fault == "no table")
+            Array.ForEach(["journal.db", "journal.db-wal"], name => File.Delete(Path.Combine(folder, name)));
+
+        var damage = Check(folder);
+
+        Assert.EndsWith(reason, damage?.Reason);
+        Assert.Equal(hasReadableRows, damage!.ReadableRows > 0);
+    }
+
+    [Theory]
+    [InlineData("akka.zab.journal.class = \"Akka.Zab.Journal.SqlJournal, Akka.Zab\"")]
+    [InlineData("akka.zab.journal.class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"")]
+    [InlineData(null)]
+    [Trait("Tier", "System")]
+    public async Task Another_plug_in_or_a_connection_string_gets_all_rows_after_a_crash(string? plugIn)
+    {
+        var folder = image.Folder();
+
+        await ServesEverythingAsync(folder, plugIn ?? CrashImage.NamedJournal(folder));
+
+        Assert.Empty(TailFile.List(Path.Combine(folder, "journal.db")));
+        // The unmodified plug-in leaves its connections in the pool.
+        DatabaseFolder.Close(folder);
     }
 
     [Theory]
@@ -248,9 +310,9 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
         Assert.InRange(harmless, 1, cases - 1);
     }
 
-    private static async Task ServesEverythingAsync(string folder)
+    private static async Task ServesEverythingAsync(string folder, string more = "")
     {
-        var system = ActorSystem.Create("zab", CrashImage.ConfigOf(folder));
+        var system = ActorSystem.Create("zab", CrashImage.ConfigOf(folder, more));
         try
         {
             var member = Zab.Get(system);
@@ -285,6 +347,7 @@ public abstract class StorageCheckTests(CrashImage image, ITestOutputHelper outp
     [
         File.ReadAllBytes(Path.Combine(folder, "journal.db")), File.ReadAllBytes(WriteAheadLog.Of(Path.Combine(folder, "journal.db"))),
         File.ReadAllBytes(Path.Combine(folder, "snapshots.db")),
+        .. DatabaseFiles.PartsOf(Path.Combine(folder, "journal.db"))[..^3].Select(File.ReadAllBytes),
     ];
 
     public sealed class SmallPages(CrashImage image, ITestOutputHelper output)

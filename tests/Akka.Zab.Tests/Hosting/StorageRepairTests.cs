@@ -125,14 +125,14 @@ public abstract class StorageRepairTests(CrashImage image)
     public async Task A_single_server_refuses_to_start_and_changes_nothing()
     {
         var folder = image.Folder();
-        var log = Path.Combine(folder, "journal.db-wal");
+        var log = CrashImage.TailIn(folder);
         CrashImage.FlipBit(log, "change-10");
         var before = File.ReadAllBytes(log);
 
         for (var attempt = 0; attempt < 2; attempt++)
         {
             var refusal = await FailureAsync(CrashImage.ConfigOf(folder));
-            Assert.StartsWith($"The data in {folder} is damaged: frame", refusal);
+            Assert.StartsWith($"The data in {folder} is damaged: row", refusal);
             Assert.Contains("zab begin", refusal);
             Assert.Contains("zab restore", refusal);
         }

@@ -118,14 +118,13 @@ public sealed class SqliteJournalTests : JournalTestKit
         Assert.InRange(new FileInfo(Path.Combine(Folder, "journal.db-wal")).Length, 3 << 20, 5 << 20);
     }
 
-    /// <summary>Only the one writer of a file can sync after its commit, so SQLite must do it for others.</summary>
     [Fact]
-    public void SQLite_syncs_each_commit_of_a_shared_file()
+    public void SQLite_syncs_each_commit_of_the_table()
     {
         const long Extra = 3;
         using var journal = Open(PlugIn.Own);
         var config = JournalRows.ConfigOf(journal.Sys.Settings.Config.GetConfig("akka.zab.journal"));
-        using var file = new JournalFile(config, (ExtendedActorSystem)journal.Sys, isExclusive: false);
+        using var file = new JournalFile(config, isExclusive: false);
         using var pragma = new SqliteCommand("PRAGMA synchronous", ConnectionOf(file));
 
         Assert.Equal(Extra, pragma.ExecuteScalar());

@@ -381,7 +381,8 @@ public class WordAnswersTests
         var folder = Directory.CreateTempSubdirectory();
         File.WriteAllBytes(Path.Combine(folder.FullName, "snapshots.db"), new byte[10]);
         File.WriteAllBytes(Path.Combine(folder.FullName, "journal.db"), new byte[20]);
-        File.WriteAllBytes(Path.Combine(folder.FullName, "journal.db-wal"), new byte[5]);
+        File.WriteAllBytes(Path.Combine(folder.FullName, "journal.db-wal"), new byte[2]);
+        File.WriteAllBytes(Path.Combine(folder.FullName, "journal.db-rows-0000000000000000001"), new byte[3]);
         var server = Snapshot();
         server = server with { Configuration = server.Configuration with { DataDirectory = folder.FullName } };
         Assert.Equal("datadir_size: 10\nlogdir_size: 25\n", WordAnswers.Answer(FourLetterWord.Dirs, server));

@@ -9,9 +9,6 @@ namespace Akka.Zab.Hosting;
 /// <param name="Snapshots">The snapshots' file, absolute; may be the journal's.</param>
 internal sealed record DatabaseFiles(string Journal, string Snapshots)
 {
-    /// <summary>The endings of a database's files.</summary>
-    public static readonly string[] Suffixes = ["-shm", "-wal", ""];
-
     /// <summary>
     /// The files of a server; null if a store is another kind of database, is shared, or has a plug-in or event adapters
     /// whose rows this program cannot check.
@@ -49,9 +46,13 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     public static string? SnapshotsOf(ZabSettings settings) =>
         PathOf(settings, settings.Snapshots, DataFolder.SnapshotsName);
 
-    /// <summary>The paths of a database's log index, log and main file, which need not exist.</summary>
+    /// <summary>The endings of a database's tail, and of its log index, log and main file, which need not exist.</summary>
+    public static string[] SuffixesOf(string database) =>
+        [.. TailFile.List(database).Select(TailFile.SuffixOf), "-shm", "-wal", ""];
+
+    /// <summary>The paths of those files.</summary>
     public static string[] PartsOf(string database) =>
-        Array.ConvertAll(Suffixes, suffix => RealPath.OfDatabase(database) + suffix);
+        Array.ConvertAll(SuffixesOf(database), suffix => RealPath.OfDatabase(database) + suffix);
 
     /// <summary>The folder into which the journal's files are set aside under a name.</summary>
     public string FolderFor(string name) => FolderFor(Journal, name);
@@ -73,8 +74,9 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     {
         foreach (var (from, to) in new[] { (source.Snapshots, Snapshots), (source.Journal, Journal) }.Distinct())
         {
-            foreach (var (original, copy) in PartsOf(from).Zip(PartsOf(to)))
+            foreach (var suffix in SuffixesOf(to).Union(SuffixesOf(from)))
             {
+                var (original, copy) = (RealPath.OfDatabase(from) + suffix, RealPath.OfDatabase(to) + suffix);
                 File.Delete(copy);
                 if (File.Exists(original))
                     DurableFiles.Copy(original, copy);

@@ -25,6 +25,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
     private readonly string persistenceId = settings.History.PersistenceId;
     private readonly JournalState state = new();
     private long lastRow;
+    private string? tailDamage;
     private bool hasSnapshots;
     private SnapshotRef newestSnapshot;
 
@@ -51,6 +52,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
             hiddenTail = isLogDeleted
                 ? $"{Path.GetFileName(log)} is missing, although its index shows that it was in use" : WriteAheadLog.FindDamage(log);
             unreadable = Inspect(files.Journal, database => database.FindPageDamage() ?? CheckJournal(database));
+            hiddenTail ??= tailDamage;
         }
         finally
         {
@@ -107,7 +109,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
         // The checksum does not cover the persistence id, and an exclusive table has no index with a copy of it.
         if (JournalTable.Of(database.Connection, plugIn).Excludes(persistenceId))
             return "a row of the journal has a wrong persistence id";
-        var scan = new JournalScan(JournalRows.Read(database.Connection, plugIn, persistenceId));
+        var scan = new JournalScan(JournalRows.Read(database.Connection, plugIn, persistenceId, found => tailDamage = found));
         foreach (var stored in scan.Events())
             state.Apply(stored, scan.LastRow, keep: false);
         lastRow = scan.LastRow;

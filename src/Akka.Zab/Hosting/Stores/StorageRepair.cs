@@ -61,6 +61,7 @@ internal static class StorageRepair
         files.CopyTo(name);
         using var mark = folder.OpenMark(settings.ServerId);
         mark.Reset(new MarkValue(Math.Max(mark.Initial.Row, damage.ReadableRows + 1)));
+        DropDamagedTail(settings, config, files);
         return $"{Describe(folder, damage)} Its files were copied to {files.FolderFor(name)}.";
     });
 
@@ -116,6 +117,7 @@ internal static class StorageRepair
             using (var mark = folder.OpenMark(settings.ServerId))
                 mark.Reset(new MarkValue(old.LastRow + 1));
             files.ReplaceWith(files.In(name));
+            DropDamagedTail(settings, config, files);
             return $"This is the readable part of the damaged files in {files.FolderFor(name)}, which stay there. Later writes are "
                 + "lost, unless another server has them.";
         }
@@ -124,6 +126,11 @@ internal static class StorageRepair
             return null;
         }
     }
+
+    /// <summary>The plug-in refuses a damaged tail, so its readable rows move into the table.</summary>
+    private static void DropDamagedTail(ZabSettings settings, Config config, DatabaseFiles files) => SqliteFile.EmptyTail(
+        files.Journal, config.WithFallback(ZabSettings.Reference).GetConfig(settings.Journal.Key),
+        settings.History.PersistenceId, dropsDamage: true);
 
     private static (DatabaseFiles, Damage)? FindDamage(ZabSettings settings, Config config, DataFolder folder)
     {
