@@ -13,8 +13,8 @@ public sealed class CorruptionTests(ITestOutputHelper output)
 {
     private const string DamageWarning = "is damaged", NoLeaderWarning = "there can be no leader yet";
 
-    // After kill -9: the journal's log deleted, truncated and flipped, and a harmless flip. After a clean stop: both databases.
-    private static readonly int[] _ciSeeds = [2, 110, 98, 20, 3, 27];
+    // After kill -9: the journal's tail deleted, truncated and flipped, and a harmless cut. After a clean stop: both databases.
+    private static readonly int[] _ciSeeds = [2, 14, 4, 8, 3, 27];
     private static readonly DamageKind[] _kinds =
     [
         DamageKind.BitFlip, DamageKind.BitFlip, DamageKind.Truncation, DamageKind.BitFlip, DamageKind.Deletion,
