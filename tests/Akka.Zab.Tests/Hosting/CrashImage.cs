@@ -84,11 +84,17 @@ public class CrashImage : IAsyncLifetime
         {{more}}
         """).WithFallback(ConfigurationFactory.ParseString("akka.extensions = [\"Akka.Zab.ZabExtensionProvider, Akka.Zab\"]"));
 
-    /// <summary>Flips one bit in the first occurrence of a text.</summary>
+    /// <summary>
+    /// Flips one bit in the first occurrence of a text. In a database it flips all, because the unused space of a page
+    /// can hold an old copy of a row.
+    /// </summary>
     public static void FlipBit(string file, string text)
     {
         var bytes = File.ReadAllBytes(file);
-        bytes[bytes.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes(text))] ^= 1;
+        var wanted = System.Text.Encoding.ASCII.GetBytes(text);
+        do
+            bytes[bytes.AsSpan().IndexOf(wanted)] ^= 1;
+        while (file.EndsWith(".db", StringComparison.Ordinal) && bytes.AsSpan().IndexOf(wanted) >= 0);
         File.WriteAllBytes(file, bytes);
     }
 
