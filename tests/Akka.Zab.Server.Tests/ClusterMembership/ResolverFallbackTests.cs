@@ -72,7 +72,8 @@ public sealed class ResolverFallbackTests
     [Fact]
     public async Task A_refused_node_brings_the_resolver_and_warns_once_until_it_has_the_permissions_of_leases()
     {
-        await using var site = await EvictionSite.StartAsync();
+        // The node must take part as soon as it has its znode, and not when the refusal has aged.
+        await using var site = await EvictionSite.StartAsync(stableAfter: "3m");
         await site.Zab.CreateAsync("/leases", [], acl: Allow(Permissions.Read | Permissions.Admin));
         await site.Zab.SetAclAsync("/", Acl.ReadOnly);
 
