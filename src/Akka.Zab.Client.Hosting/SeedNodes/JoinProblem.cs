@@ -35,8 +35,9 @@ internal sealed record JoinProblem(JoinCause Cause, string Text)
     {
         [] => new(
             JoinCause.NoSeedNodes,
-            $"The servers are no seed nodes. Set akka.zab.system-name = {self.System} on every server, and remove an "
-            + "empty akka.cluster.seed-nodes. A new set-up gets both from zab init --seed-nodes-for."),
+            $"The servers are no seed nodes. Set akka.zab.system-name = {self.System} on every server, remove an "
+            + "empty akka.cluster.seed-nodes, and restart them together. A new set-up gets both from zab init "
+            + "--seed-nodes-for."),
         [var server, ..] when server.System != self.System => OfName(server, self.System),
         [var server, ..] when server.Protocol != self.Protocol => OfTls(server, nodeHasTls: HasTls(self)),
         _ => null,
@@ -55,7 +56,16 @@ internal sealed record JoinProblem(JoinCause Cause, string Text)
             : null;
     }
 
-    public static bool HasTls(Address address) => address.Protocol.Contains(".ssl.", StringComparison.Ordinal);
+    /// <summary>Returns the problem of a client without TLS, if the probes of the client ports show one.</summary>
+    public static JoinProblem? OfClientPorts(IEnumerable<SeedProbe> probes) =>
+        probes.FirstOrDefault(static probe => probe.Port == PortState.Tls) is { Seed: var port }
+            ? new(
+                JoinCause.TlsOnOneSide,
+                $"The client port {port.Host}:{port.Port} uses TLS, and this node does not. Give its client Tls, "
+                + "TlsAuthorities and TlsCertificate, as zab init prints them.")
+            : null;
+
+    private static bool HasTls(Address address) => address.Protocol.Contains(".ssl.", StringComparison.Ordinal);
 
     private static JoinProblem? OfProbe(SeedProbe probe, bool nodeHasTls) => (probe.Port, nodeHasTls) switch
     {

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Hosting;
 
@@ -58,6 +59,24 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
         };
     }
 
+    // Without an answer from the ensemble, only its client ports are known.
+    private static async Task<JoinProblem?> FindProblemAsync(ActorSystem system, Address[] seeds, Address self)
+    {
+        if (seeds.Length > 0)
+        {
+            var probes = seeds.Select(seed => SeedProbe.RunAsync(system, seed));
+            return JoinProblem.OfProbes(await Task.WhenAll(probes).ConfigureAwait(false), self);
+        }
+        if (ZabClientSettings.Of(system) is not { OverTheWire: true, Options.Tls: null } plain
+            || SharedClients.Get(system).SessionsOf(Config.Empty).Last is not null)
+        {
+            return null;
+        }
+        var ports = plain.Servers.Select(ConnectString.ParseServer)
+            .Select(port => SeedProbe.DetectTlsAsync(self.WithHost(port.Host).WithPort(port.Port)));
+        return JoinProblem.OfClientPorts(await Task.WhenAll(ports).ConfigureAwait(false));
+    }
+
     // A member asks again only if the cluster's servers differ from the answer, as after a change of the membership.
     private void AskIfNeeded()
     {
@@ -84,21 +103,21 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
     private void OnFailed(Failed failed)
     {
         After(HasJoined || failed.Problem == JoinProblem.OlderServer ? LongInterval : Interval, new Ask());
-        if (failed.Problem is not null) Log(failed.Problem);
+        // A failure to connect adds nothing to a cause that a probe has found.
+        if (failed.Problem is { } problem && !(problem.Cause == JoinCause.NoSession && _logged.Count > 0)) Log(problem);
     }
 
     private void ProbeUnlessJoined()
     {
         if (HasJoined) return;
-        var system = Context.System;
-        Task.WhenAll(_servers.Addresses.Select(seed => SeedProbe.RunAsync(system, seed)))
-            .PipeTo(Self, success: probes => new Probed(probes), failure: static _ => new Probed([]));
+        FindProblemAsync(Context.System, [.. _servers.Addresses], _cluster.SelfAddress)
+            .PipeTo(Self, success: static problem => new Probed(problem), failure: static _ => new Probed(null));
     }
 
     // A server that is stopping also closes connections, so a cause must show twice.
     private void OnProbed(Probed probed)
     {
-        var problem = JoinProblem.OfProbes(probed.Probes, _cluster.SelfAddress);
+        var problem = probed.Problem;
         var isNew = problem is not null && problem.Cause != _suspected;
         if (problem is not null && !isNew) Log(problem);
         _suspected = problem?.Cause;
@@ -135,5 +154,5 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
 
     private sealed record Probe : INoSerializationVerificationNeeded;
 
-    private sealed record Probed(SeedProbe[] Probes) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record Probed(JoinProblem? Problem) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -48,7 +48,7 @@ internal sealed record SeedProbe(Address Seed, PortState Port, string Reason = "
     }
 
     /// <summary>Starts a handshake, and ends it at the server's certificate.</summary>
-    private static async Task<SeedProbe> DetectTlsAsync(Address seed)
+    public static async Task<SeedProbe> DetectTlsAsync(Address seed)
     {
         using var deadline = new CancellationTokenSource(Timeout);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

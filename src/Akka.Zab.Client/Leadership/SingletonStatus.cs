@@ -73,8 +73,8 @@ internal sealed class SingletonStatus(SingletonNode node)
         var fault = HasRead ? SingletonFault.Servers : SingletonFault.ThisNode;
         if (ReadFailure is not null) return new($"{unreadable}: {ReadFailure.Message}", fault);
         return HasRead ? null : new(
-            $"{unreadable}: no server has answered. Check that the servers run, and that WithZabClient or "
-            + "akka.zab.client names them.", fault);
+            $"{unreadable}: no server has answered. Check that the servers run, and that the client's settings name "
+            + "them.", fault);
     }
 
     // Once an instance has worked, the cause is more likely a database that is down for all nodes.

@@ -1,9 +1,11 @@
+using System.Net;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Coordination;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Extensions;
 using Akka.Zab.Hosting;
@@ -163,6 +165,41 @@ public sealed class NodeConnectionTests : IDisposable
             await node.LogsAsync(cause);
             Assert.Equal(1, node.CountLines("This node cannot join"));
         }
+    }
+
+    [Fact]
+    public async Task A_node_that_the_TLS_client_port_refuses_names_the_cause()
+    {
+        using var foreign = new Authority("CN=Foreign");
+        var own = _ca.Sign("CN=server", IPAddress.Loopback, null, [Authority.ServerUse, Authority.ClientUse]);
+        await using var server = await InProcessServer.StartAsync(1, [_akkaPort], $$"""
+            {{Tcp}}.ssl.certificate { {{Authority.Settings(_ca.File(own, "own.p12"))}} }
+            akka.zab.client-port.tls {
+              enabled = on, host = "127.0.0.1", port = {{_clientPort}}, authorities = "{{_ca.PemFile().Escaped()}}"
+            }
+            """);
+        await using var plain = await StartNodeAsync();
+        await using var untrusted = await StartNodeAsync(options =>
+        {
+            UseTls(options);
+            options.TlsCertificate = foreign.File(foreign.Sign("CN=orders"));
+            options.ConnectTimeout = TimeSpan.FromSeconds(10);
+        });
+
+        await plain.LogsAsync($"The client port {Servers} uses TLS, and this node does not");
+        await untrusted.LogsAsync("this client's TLS certificate");
+    }
+
+    [Fact]
+    public async Task A_missing_chroot_is_one_error_that_says_so()
+    {
+        await using var server = await StartServerAsync();
+        await using var zab = await ZabClient.ConnectAsync($"{Servers}/missing");
+
+        var error = await Assert.ThrowsAnyAsync<ZabException>(() => LeaseAccess.CheckAsync(zab, "/leases"));
+
+        Assert.Contains("chroot /missing does not exist", error.Message);
+        Assert.DoesNotContain("trial-", error.Message);
     }
 
     private static string TlsOf(Authority issuer, Authority trusted, string name) => $$"""
