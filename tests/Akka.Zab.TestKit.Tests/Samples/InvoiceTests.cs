@@ -26,7 +26,7 @@ public class InvoiceTests
 
         Assert.True(await OrderAsync() > before);
 
-        // A message to the crashed node is lost, so the sender repeats it.
+        // An order can be lost, so it is repeated. A slow one is then billed twice.
         async Task<int> OrderAsync()
         {
             try { return await carts.Ask<int>(new Order("7"), TimeSpan.FromSeconds(1)); }
