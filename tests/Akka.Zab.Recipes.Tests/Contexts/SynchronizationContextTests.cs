@@ -2,12 +2,14 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Akka.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Extensions;
 using Akka.Zab.TestKit;
 using Akka.Zab.ZooKeeper;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Recipes.Tests.Contexts;
 
@@ -93,6 +95,7 @@ public sealed class SynchronizationContextTests(Ensembles ensembles) : TestsOfEn
         var client = await ensemble.ConnectAsync(null, Patient);
         Func<FaultRun, Task> body = run => _calls.Start(() => run.PointAsync(client, Patient));
         await _calls.Start(() => ensemble.RunWithFaultsAsync(1, body, false, null, Patient));
+        await UseHostFaultsAsync(ensemble);
         await _calls.Start(() => ensemble.StopAsync(leader, Patient));
         await _calls.Start(() => ensemble.DisposeAsync());
 
@@ -106,6 +109,20 @@ public sealed class SynchronizationContextTests(Ensembles ensembles) : TestsOfEn
         let returned = method.ReturnType.Name.Split('`')[0]
         where method.DeclaringType == type && returned is "Task" or "ValueTask" or "IAsyncEnumerable"
         select ContextCalls.NameOf(method);
+
+    private async Task UseHostFaultsAsync(TestEnsemble ensemble)
+    {
+        const string Node = """
+            akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            """;
+        await using var host = new ServiceCollection().AddLogging()
+            .AddAkka("orders", static akka => akka.AddHocon(Node, HoconAddMode.Prepend))
+            .UseTestEnsemble(ensemble).BuildServiceProvider();
+        await _calls.Start(() => ensemble.SplitAsync(new[] { host }, Patient));
+        await _calls.Start(() => ensemble.WaitForClusterAsync(Patient));
+        await _calls.Start(() => ensemble.IsolateAsync(host, Patient));
+        await _calls.Start(() => ensemble.CrashAsync(host, Patient));
+    }
 
     private async Task UseZnodesAsync(ZabClient zab)
     {
