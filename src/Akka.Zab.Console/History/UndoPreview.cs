@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.History;
@@ -26,6 +27,11 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     /// <summary>The message after it has been applied.</summary>
     public string Report { get; private init; } = "";
 
+    /// <summary>The heading of the effects.</summary>
+    public string Title => IsPossible ? "Undo would do this"
+        : Recreated > 0 ? "Tick the box above to undo this"
+        : "This cannot be undone here";
+
     /// <summary>Describes the plan of an undo.</summary>
     public static UndoPreview Of(UndoTarget target, UndoPlan plan)
     {
@@ -50,12 +56,19 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         }
 
         var discards = plan.Steps.Any(step => DiscardsWrites(step, target));
-        var discloses = plan.Warnings.Any(static note => note.Reason == UndoReason.Changed);
+        string[] opened = [.. plan.Steps.Where(AddsReaders).Select(static step => step.Path)];
+        var discloses = opened.Length > 0 || plan.Warnings.Any(static note => note.Reason == UndoReason.Changed);
+        var aclCount = plan.Steps.Count(ReplacesAcl);
+
+        // Only the first steps are listed, so they must be the dangerous ones.
+        UndoStep[] steps = [.. plan.Steps.OrderByDescending(AddsReaders).ThenByDescending(ReplacesAcl)];
         return new UndoPreview(
             true,
             [
                 .. Scope(target, plan, discards),
-                .. First(plan.Steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
+                .. First(steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
+                .. aclCount > MaxListed ? [$"Replaces the permissions of {aclCount} znodes."] : (string[])[],
+                .. opened is [] ? [] : (string[])[$"More clients can then read {Names(opened)}."],
                 .. notes(plan.Skipped, "left out"),
                 .. notes(plan.Warnings, "with warnings"),
                 "Notifies the clients that watch it.",
@@ -65,7 +78,7 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
             ],
             plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)))
         {
-            Overwrites = [.. plan.Steps.Where(IsOverwrite).Take(MaxListed).Select(OverwriteOf)],
+            Overwrites = [.. steps.Where(IsOverwrite).Take(MaxListed).Select(OverwriteOf)],
             Recreated = recreated.Length,
             Consent = (discards, discloses) switch
             {
@@ -115,6 +128,15 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
                 && (now.CreatedZxid > undone || now.AclVersion != step.Restored!.Stat.AclVersion + 1));
     }
 
+    private static bool ReplacesAcl(UndoStep step) => step is { Current: { } now, Restored: { } then }
+        && (step.Actions.HasFlag(UndoActions.SetAcl)
+            || (step.Actions.HasFlag(UndoActions.Create) && !now.Acl.SequenceEqual(then.Acl)));
+
+    // Masked digests of one user look equal, whatever their passwords.
+    private static bool AddsReaders(UndoStep step) => ReplacesAcl(step) && !ZnodeOperations.IsPublic(step.Current!)
+        && (step.Restored!.IsAclRedacted
+            || !ZnodeOperations.Readers(step.Restored).IsSubsetOf(ZnodeOperations.Readers(step.Current!)));
+
     private static bool IsOverwrite(UndoStep step) =>
         step is { Current: not null, Restored: not null, Actions: not UndoActions.AdvanceCounter };
 
@@ -145,10 +167,10 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
             _ => $"Restored {Names([.. changed.Select(static step => step.Path)])} to the state {when}.",
         };
         return $"{done}{(left is [] ? "" : $" Left out: {Names(left)}.")} The history records this change too.";
-
-        static string Names(string[] paths) =>
-            Display.List(paths.Length <= 3 ? paths : [.. paths[..2], Display.Count(paths.Length - 2, "more znode")]);
     }
+
+    private static string Names(string[] paths) =>
+        Display.List(paths.Length <= 3 ? paths : [.. paths[..2], Display.Count(paths.Length - 2, "more znode")]);
 
     private static IEnumerable<string> First<T>(IReadOnlyList<T> all, Func<T, string> describe, string rest) =>
         all.Take(MaxListed).Select(describe)

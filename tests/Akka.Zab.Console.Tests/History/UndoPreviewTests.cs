@@ -75,10 +75,31 @@ public class UndoPreviewTests
     [InlineData(2, "Discard the later writes")]
     public void A_later_change_of_the_ACL_needs_consent(int aclVersion, string? consent)
     {
-        var now = new PastZnode("/a", default) { Stat = new() { AclVersion = aclVersion, ModifiedZxid = 9 } };
+        var now = new PastZnode("/a", default)
+        {
+            Acl = Acl.ReadOnly,
+            Stat = new() { AclVersion = aclVersion, ModifiedZxid = 9 },
+        };
         var step = new UndoStep("/a", UndoActions.SetAcl, now, new PastZnode("/a", default) { Acl = Acl.Open });
 
         Assert.Equal(consent, UndoPreview.Of(Change(ZnodeDifferences.Acl), Plan(step)).Consent);
+    }
+
+    [Fact]
+    public void An_ACL_that_is_opened_is_shown_first_and_needs_consent_however_long_the_plan_is()
+    {
+        Acl[] closed = [new(Permissions.All, "digest", "ops:x")];
+        var steps = Enumerable.Range(0, 20).Select(n => new UndoStep(
+            $"/a/{n}", n < 13 ? UndoActions.SetData : UndoActions.SetData | UndoActions.SetAcl,
+            new PastZnode($"/a/{n}", default) { Data = [1], Acl = n < 13 ? Acl.Open : n < 19 ? Acl.ReadOnly : closed },
+            new PastZnode($"/a/{n}", default) { Data = [2], Acl = Acl.Open }));
+
+        var preview = UndoPreview.Of(Target("/a"), new UndoPlan { Steps = [.. steps], Transactions = [new Multi([])] });
+
+        Assert.Equal("Let more clients read the data", preview.Consent);
+        Assert.Equal(["/a/19", "/a/13"], preview.Overwrites.Take(2).Select(static znode => znode.Path));
+        Assert.Contains("Replaces the permissions of 7 znodes.", preview.Effects);
+        Assert.Contains("More clients can then read /a/19.", preview.Effects);
     }
 
     [Fact]

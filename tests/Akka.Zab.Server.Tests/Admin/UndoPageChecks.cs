@@ -42,6 +42,14 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
 
         Assert.Equal("old", await ReadAsync("/tight"));
         Assert.Equal(local, (await zab.GetAclAsync("/tight")).Acl);
+
+        var tightened = await zab.ReadHistoryAsync("/tight")
+            .FirstAsync(static change => change.Operation == HistoryOperation.SetAcl);
+        await OpenChangeAsync(tightened.Zxid, "/tight", HistoryOperation.SetAcl);
+        await page.ButtonNamed("Undo…").ClickAsync();
+        await Expect(Dialog).ToContainTextAsync("More clients can then read /tight.");
+        await Expect(page.ButtonNamed("Undo the change")).ToBeDisabledAsync();
+        await page.Keyboard.PressAsync("Escape");
     }
 
     private async Task Later_writes_are_shown_and_need_consent()
@@ -83,6 +91,7 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
         Assert.Equal(["new", "second"], [await ReadAsync("/svc/limits"), await ReadAsync("/svc/port")]);
 
         await OpenChangeAsync(deleted, "/svc", HistoryOperation.Delete);
+        await Expect(Preview).ToContainTextAsync("Tick the box above to undo this");
         await page.GetByLabel("overwrite 2 znodes that were created again").CheckAsync();
         await Expect(page.Locator("#diff .overwrite")).ToHaveCountAsync(2);
         await page.ButtonNamed("Undo…").ClickAsync();
