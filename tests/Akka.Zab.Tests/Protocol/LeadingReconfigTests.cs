@@ -54,6 +54,44 @@ public class LeadingReconfigTests : LeaderTest
     }
 
     [Theory]
+    [InlineData(true, 1_400, true)]
+    [InlineData(true, 1_500, false)]
+    [InlineData(false, 2_400, true)]
+    [InlineData(false, 2_500, false)]
+    public void A_new_voter_must_have_been_heard_recently(bool hasFailover, int silentMs, bool isAccepted)
+    {
+        Settings = Settings with { Failover = FailoverTimes.Default };
+        if (!hasFailover) WithoutFailover.Add(4);
+        Begin(joined: [4], followers: [1, 2]);
+        Pass(silentMs);
+
+        Request(new Reconfigure("running.4=s4:1:2", null, null));
+
+        var batch = Given<AppendBatch>().Batch;
+        Assert.Equal(isAccepted, TxnCodec.IsReconfig(batch));
+        if (!isAccepted) Assert.Equal(ZabError.NewConfigNoQuorum, RefusalIn(batch));
+    }
+
+    [Fact]
+    public void A_distant_new_voter_may_be_silent_for_longer()
+    {
+        Settings = Settings with { Failover = FailoverTimes.Default };
+        Begin(joined: [4], followers: [1, 2]);
+        for (var sample = 0; sample < 2; sample++)
+        {
+            Pass(300);
+            var sentAt = Told(4).OfType<Akka.Zab.Protocol.Heartbeat>().Last().SentAtMs;
+            Pass(400);
+            From(4, new HeartbeatReply(Link(4), sentAt, 0));
+        }
+
+        Pass(2_000);
+        Request(new Reconfigure("running.4=s4:1:2", null, null));
+
+        Assert.True(TxnCodec.IsReconfig(Given<AppendBatch>().Batch));
+    }
+
+    [Theory]
     [InlineData("ZAB4:4051", "zab4:4051", true)]
     [InlineData("[::1]:4051", "[::1]:4051", true)]
     [InlineData("zab4:4015", "zab4:4051", false)]
@@ -245,6 +283,17 @@ public class LeadingReconfigTests : LeaderTest
 
         foreach (var server in new[] { 1, 2, 4, 5 })
             Told(server);
+    }
+
+    /// <summary>Advances the time, while only the voters answer heartbeats.</summary>
+    private void Pass(int ms)
+    {
+        for (var passed = 0; passed < ms; passed += 100)
+        {
+            Time.Advance(TimeSpan.FromMilliseconds(100));
+            foreach (var server in new[] { 1, 2 })
+                From(server, new HeartbeatReply(Link(server), HeartbeatReply.Unasked, 0));
+        }
     }
 
     private void Request(WriteRequest request, Identities? who = null) =>

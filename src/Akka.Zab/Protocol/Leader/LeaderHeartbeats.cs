@@ -71,6 +71,19 @@ internal sealed class LeaderHeartbeats(
         learner => Host.Awake - learner.Heard > Settings.SyncTimeout && learner.Phase > LearnerPhase.Informed,
         $"nothing was heard from it for {Settings.SyncLimit} ticks");
 
+    /// <summary>
+    /// True if a learner is heard well enough to count towards a quorum, long before its link would end. One without
+    /// heartbeats answers two pings per tick, and may be silent for a tick or a quarter of <c>sync-limit</c>, whichever
+    /// is longer.
+    /// </summary>
+    public bool WasHeardRecently(LearnerLink learner)
+    {
+        if (learner.Health is { } health)
+            return IsInContact(learner, health, factor: 1);
+        var silence = Host.Awake - learner.Heard;
+        return silence < Settings.Tick || silence < Settings.SyncTimeout / 4;
+    }
+
     /// <summary>Steps down if no quorum has been heard lately, so that this server's clients move in time.</summary>
     /// <param name="waitsForCatchUp">
     /// Whether a learner in a large catch-up counts although it is silent, as it is while it builds a tree. It need
@@ -109,7 +122,7 @@ internal sealed class LeaderHeartbeats(
             var isExcused = waitsForCatchUp && learner.Phase < LearnerPhase.Established
                 && (learner.WasSentSnapshot || (learner.BatchBytesHeld > 0 && !term.IsEstablished));
             if (learner.Votes && (learner.Health is not { } health || isExcused
-                || SilenceOf(learner, health) < times.Isolation(times.Suspicion(health.RoundTrip) * factor)))
+                || IsInContact(learner, health, factor)))
             {
                 heard.Add(learner.Server);
             }
@@ -155,6 +168,9 @@ internal sealed class LeaderHeartbeats(
 
         return healthy;
     }
+
+    private bool IsInContact(LearnerLink learner, LearnerHealth health, int factor) =>
+        SilenceOf(learner, health) < times.Isolation(times.Suspicion(health.RoundTrip) * factor);
 
     private bool Hears(LearnerLink learner, LearnerHealth health) =>
         SilenceOf(learner, health) < times.Suspicion(health.RoundTrip);

@@ -22,7 +22,7 @@ namespace Akka.Zab.Protocol;
 internal sealed class MembershipChanges(
     PeerHost host, PeerHistory history, Membership membership, LeaderTerm term, Bootstrap bootstrap,
     LearnerSet learners, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers,
-    LeadershipTransfer transfer) : PeerComponent(host)
+    LeadershipTransfer transfer, LeaderHeartbeats heartbeats) : PeerComponent(host)
 {
     private Ensemble applied = membership.Active;
 
@@ -118,7 +118,7 @@ internal sealed class MembershipChanges(
 
     private bool IsRunning(Member member) => member.Id == Self
         || (learners.OfServer(member.Id) is { HasVote: true, Phase: >= LearnerPhase.Established } learner
-            && NewVoters.IsAt(member, learner.Peer.Path.Address));
+            && NewVoters.IsAt(member, learner.Peer.Path.Address) && heartbeats.WasHeardRecently(learner));
 
     // A vote can carry the text of the configuration and is never split, so it must fit every server's frame.
     private bool FitsInVote(IReadOnlyList<Member> members) => EnsembleText.Of(members, long.MaxValue).Length
