@@ -212,6 +212,30 @@ public class MembersTests
     }
 
     [Fact]
+    public async Task The_program_warns_of_a_voters_new_address_and_tells_other_users_to_log_in_as_the_superuser()
+    {
+        await using var ensemble = await StartAsync();
+        var leader = await ensemble.LeaderAsync();
+        var moved = (leader % 3) + 1;
+        string[] login = ["--servers", $"127.0.0.1:{ensemble.Ports[leader - 1]}", "--auth"];
+        var old = new Uri(ensemble.Addresses[moved - 1]).Authority;
+        var typo = old.Replace("127.0.0.1", "127.0.0.2");
+
+        var refusal = await ZabAsync(1, ["lead", "--to", $"{moved}", .. login, "ops:pw"]);
+        var unchanged = await ZabAsync(0, ["members", "add", $"{moved}={old}:1", .. login, "super:secret"]);
+        var changed = await ZabAsync(0, ["members", "add", $"{moved}={typo}:1", .. login, "super:secret"]);
+        var help = await ZabAsync(0, ["members", "add", "--help"]);
+
+        Assert.Multiple(
+            () => Assert.Matches("(?s)Log in as the superuser.*Only if none is configured", refusal),
+            () => Assert.DoesNotContain("no superuser", refusal),
+            () => Assert.DoesNotContain("warning", unchanged),
+            () => Assert.Contains($"warning: the address of server {moved} changed from {old} to {typo}.", changed),
+            () => Assert.Contains($"server.{moved}={typo}:1", changed),
+            () => Assert.Contains("0.14", help));
+    }
+
+    [Fact]
     public async Task The_command_that_the_check_names_removes_stored_client_addresses_for_good()
     {
         await using var ensemble = new ServerProcesses();

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Connections;
 using Akka.Zab.Server.Configuration;
@@ -30,7 +31,10 @@ internal static class MembersCommand
 
     private const string AddDetails = """
         A new voter must already follow the leader, at exactly this address. The command waits up to 10 s for that,
-        and otherwise changes nothing. 'zab members set' has no such check, nor has a voter that changes its address.
+        and otherwise changes nothing. A leader of release 0.14 makes no check of new voters, nor does
+        'zab members set'.
+
+        A voter's new address is not checked either. The command warns with the old and the new address.
 
         The suffix ;HOST:PORT publishes a client address, with which Curator replaces its connection string.
 
@@ -109,8 +113,8 @@ internal static class MembersCommand
             try
             {
                 var changed = await client.ReconfigureAsync([.. entries.Select(NewVoters.Checked)], [], version);
-                foreach (var server in servers.Where(one => one.Role == MemberRole.Observer && current.Votes(one.Id)))
-                    await Console.Error.WriteLineAsync($"warning: server {server.Id} no longer votes.");
+                foreach (var warning in servers.SelectMany(server => VoterWarnings(server, current)))
+                    await Console.Error.WriteLineAsync($"warning: {warning}");
                 return changed;
             }
             catch (ZabException e) when (e.Error == ZabError.NewConfigNoQuorum && voters.Count > 0)
@@ -119,6 +123,20 @@ internal static class MembersCommand
                     throw new RefusedException(NewVoters.Refusal(voters));
             }
         }
+    }
+
+    /// <summary>Describes the changes of an existing voter that a mistyped id or address would also cause.</summary>
+    private static IEnumerable<string> VoterWarnings(Member server, Ensemble before)
+    {
+        if (before.Find(server.Id) is not { Role: MemberRole.Participant } old) yield break;
+        if (server.Role == MemberRole.Observer) yield return $"server {server.Id} no longer votes.";
+        if (!before.Lists(server))
+        {
+            yield return $"the address of server {server.Id} changed from {AddressOf(old)} to {AddressOf(server)}. "
+                + "If the server has not moved there, add it again with the old address.";
+        }
+
+        static string AddressOf(Member member) => $"{SocketTransport.HostOf(member.Host)}:{member.Port}";
     }
 
     private static Command Remove()

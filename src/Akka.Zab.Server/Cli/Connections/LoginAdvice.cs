@@ -8,7 +8,7 @@ internal static class LoginAdvice
     /// <summary>How to log in as the superuser, and how to configure one.</summary>
     public const string Superuser = """
         Log in as the superuser with --auth USER:PASSWORD, --sasl or --cert; after 'zab init', source admin/env.sh.
-        Servers have no superuser by default. To add one, restart each server, or 'zab dev', with
+        Only if none is configured, add one: restart each server, or 'zab dev', with
         --set akka.zab.acl.super-digest=super:HASH, and log in with --auth super:PASSWORD.
         'printf %s super:PASSWORD | openssl sha1 -binary | base64' prints the hash.
         """;
