@@ -33,6 +33,7 @@ internal static class Display
     /// <summary><c>388 MB</c>, <c>3.1 GB</c>.</summary>
     public static string Bytes(long bytes) => bytes switch
     {
+        1 => "1 byte",
         < 1000 => string.Create(_english, $"{bytes} bytes"),
         < 1_000_000 => string.Create(_english, $"{bytes / 1e3:0.#} kB"),
         < 1_000_000_000 => string.Create(_english, $"{bytes / 1e6:0} MB"),

@@ -2,6 +2,8 @@
 'use strict';
 (() => {
     const focusMain = () => document.getElementById('main').focus({ preventScroll: true });
+    const focusTree = () => document.querySelector('[role=tree]')?.focus({ preventScroll: true });
+    const focusPage = () => document.querySelector('[role=tree]') ? focusTree() : focusMain();
 
     document.addEventListener('click', event => {
         // Because of <base href>, the link's own fragment would lead to the first page.
@@ -35,7 +37,8 @@
 
     // Blazor adds and removes dialogs and the editor. Each takes the focus, and returns it to what opened it.
     const openers = new Map();
-    let returnedTo = null;
+    let returnedTo = null, lastFocused = null;
+    document.addEventListener('focusin', event => lastFocused = event.target);
     new MutationObserver(() => {
         const isLost = () => document.activeElement === document.body;
         for (const [element, opener] of openers) {
@@ -43,12 +46,12 @@
             openers.delete(element);
             returnedTo = opener;
             if (isLost()) opener?.focus();
-            if (isLost()) focusMain();
+            if (isLost()) focusPage();
         }
-        // Creating or deleting a znode replaces the button that was used.
+        // An action can replace the button that opened its dialog.
         if (returnedTo?.isConnected === false) {
             returnedTo = null;
-            if (isLost()) focusMain();
+            if (isLost()) focusPage();
         }
         for (const element of document.querySelectorAll('[data-opener], dialog')) {
             if (openers.has(element)) continue;
@@ -61,6 +64,8 @@
                 if (document.activeElement.matches('[data-close], pre')) element.querySelector('.btn.main')?.focus();
             }
         }
+        // Showing another znode or time removes the link that was used, and the arrow keys must keep working.
+        if (lastFocused?.isConnected === false && isLost()) focusTree();
     }).observe(document.documentElement, { childList: true, subtree: true });
 
     let revealing = 0;

@@ -116,7 +116,7 @@ internal sealed class KeyboardPageChecks(IPage page, ZabClient zab)
         await Expect(Dialog.GetByRole(AriaRole.Alert)).ToContainTextAsync("The parent /app/a does not exist.");
         await SubmitAsync("#name", "a");
         await Expect(page.Locator("h2.path")).ToHaveTextAsync(new Regex(@"app/\s*a\s*$"));
-        await Expect(page.Locator("main")).ToBeFocusedAsync();
+        await Expect(Tree).ToBeFocusedAsync();
         Assert.Equal("kept"u8.ToArray(), (await zab.GetDataAsync("/app/a")).Data);
     }
 

@@ -11,6 +11,8 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
 {
     private ILocator Search => page.GetByLabel("Find a name or path");
 
+    private ILocator Tree => page.GetByRole(AriaRole.Tree);
+
     public static async Task RunAsync(IPage page)
     {
         await using var server = await AdminServer.StartAsync(hasPages: true);
@@ -20,6 +22,7 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
         await checks.TheAddressKeepsTheSearchAndTheFormatAsync();
         await checks.AMissingZnodeLinksToItsHistoryAsync();
         await checks.TheCursorKeepsItsPlaceAsync();
+        await checks.ADeletionIsReportedExactlyAsync();
         await checks.ADeepLinkScrollsAmongManyChildrenAsync();
     }
 
@@ -92,11 +95,18 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
 
         await page.Locator("#last a.plain").ClickAsync();
         await Expect(page.Locator("#past")).ToContainTextAsync("as it was at");
+        await page.GoBackAsync();
+        await Expect(page.ButtonNamed("Edit")).ToBeEnabledAsync();
+        await Expect(Tree).ToBeFocusedAsync();
+
+        await page.Locator("#last a.plain").ClickAsync();
+        await Expect(page.Locator("#past")).ToContainTextAsync("as it was at");
         await ExpectCursorAsync("/wide/n4000");
         await page.GetByText("Back to now").ClickAsync();
         await Expect(page.ButtonNamed("Edit")).ToBeEnabledAsync();
         await ExpectCursorAsync("/wide/n4000");
-        await page.GetByRole(AriaRole.Tree).PressAsync("ArrowDown");
+        await Expect(Tree).ToBeFocusedAsync();
+        await page.Keyboard.PressAsync("ArrowDown");
         await ExpectCursorAsync("/wide/n4001");
 
         await zab.DeleteAsync("/wide/n4001");
@@ -108,10 +118,23 @@ internal sealed class LiveTreePageChecks(IPage page, Uri address, ZabClient zab)
         await page.ButtonNamed("Delete").ClickAsync();
         await Expect(page.Locator("h2.path")).ToHaveTextAsync("/wide");
         await ExpectCursorAsync("/wide/n4004");
-        await page.GetByRole(AriaRole.Tree).PressAsync("ArrowUp");
+        await Expect(Tree).ToBeFocusedAsync();
+        await page.Keyboard.PressAsync("ArrowUp");
         await ExpectCursorAsync("/wide/n4002");
 
         Task ExpectCursorAsync(string path) => Expect(page.Locator($"#cursor[title='{path}']")).ToBeInViewportAsync();
+    }
+
+    private async Task ADeletionIsReportedExactlyAsync()
+    {
+        await zab.CreateAsync("/two  sp", [1]);
+        await page.OpenLiveAsync($"{address}tree?at=/two%20%20sp");
+        await page.ButtonNamed("Delete…").ClickAsync();
+        await Expect(page.Locator("dialog")).ToContainTextAsync("with 1 byte of data");
+        await page.ButtonNamed("Delete").ClickAsync();
+
+        // Only the rendered text shows whether spaces collapse.
+        Assert.Contains("Deleted /two  sp.", await page.Locator(".mud-snackbar").InnerTextAsync());
     }
 
     private async Task ADeepLinkScrollsAmongManyChildrenAsync()
