@@ -100,7 +100,7 @@ public sealed class ClientPageTests
         await page.GotoAsync($"{address}sessions?session=0x{owner.SessionId:x}");
         await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
         await page.GetByText(Close).ClickAsync();
-        await page.Locator(".effects").WaitForAsync();
+        await page.Locator("ul.effects").WaitForAsync();
         await owner.DisposeAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Close the session", Exact = true }).ClickAsync();
         await Expect(page.Locator(".mud-snackbar")).ToContainTextAsync("It has already ended.");
