@@ -35,7 +35,7 @@ internal sealed class SampleSite(SiteSetup setup, string settings)
     }
 
     protected override ZabProcess StartNode(int host, int number) => StartOn(host, Command.For(
-        typeof(Order).Assembly, "node", $"{4100 + number}", AddressesOf(Servers, InitSetup.AkkaPort), Setup!.Folder,
+        typeof(Order).Assembly, "node", $"{4100 + number}", AddressesOf(Servers, InitSetup.ClientPort), Setup!.Folder,
         $"{ServerNetwork.AddressOf(host)}", Settings));
 
     protected override async Task ResumeAsync()
