@@ -20,6 +20,10 @@ internal sealed record HostClient(ZabSessions Sessions, Func<ZabClientSettings?>
     /// <param name="find">Returns that client, or null. This assembly has no access to a host's services.</param>
     internal sealed class Sharing(Func<ActorSystem, HostClient?> find) : Setup
     {
-        public HostClient? Find(ActorSystem system) => find(system);
+        private Lazy<HostClient?>? _found;
+
+        // The actor system can outlive the host's container, which then refuses every request.
+        public HostClient? Find(ActorSystem system) =>
+            (_found ??= new(() => find(system), LazyThreadSafetyMode.PublicationOnly)).Value;
     }
 }

@@ -75,6 +75,16 @@ public sealed class NodeConnectionTests : IDisposable
         await node.HasNodesAsync(2);
     }
 
+    [Fact]
+    public async Task An_actor_system_that_outlives_its_container_still_finds_its_clients()
+    {
+        var node = await StartNodeAsync();
+
+        await node.DisposeAsync();
+
+        Assert.Empty(SystemClients.Of(node.System));
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Servers_that_the_actor_system_names_replace_the_hosts(bool isOverAkka)
     {
