@@ -33,6 +33,8 @@ public sealed class WireReattachTests : ActorTest
             await using var states = client.ReadStatesAsync().GetAsyncEnumerator();
             Assert.True(await states.MoveNextAsync());
             var write = client.SetDataAsync("/a", []);
+            // A write that has not been sent yet would wait for the next connection instead of failing.
+            await ReceiveWriteAsync(serving).WaitAsync(Patience);
             serving.Close();
             await Assert.ThrowsAsync<ConnectionLossException>(() => write.WaitAsync(Patience));
             Assert.True(await states.MoveNextAsync());
@@ -219,5 +221,18 @@ public sealed class WireReattachTests : ActorTest
         await stream.WriteAsync(answer);
         return (BinaryPrimitives.ReadInt64BigEndian(asked.AsSpan(16)),
             BinaryPrimitives.ReadInt32BigEndian(asked.AsSpan(12)));
+    }
+
+    private static async Task ReceiveWriteAsync(TcpClient connection)
+    {
+        var length = new byte[4];
+        byte[] frame;
+        do
+        {
+            await connection.GetStream().ReadExactlyAsync(length);
+            frame = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
+            await connection.GetStream().ReadExactlyAsync(frame);
+        }
+        while (BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)) != (int)Jute.OpCode.SetData);
     }
 }
