@@ -21,7 +21,7 @@ internal sealed class RouteTable(IEndpointRouteBuilder application) : EndpointDa
     {
         var routes = new Builder(application);
         // A global limiter would do the same, but adds a second timer that wakes an idle server ten times a second.
-        map(routes.MapGroup("").RequireRateLimiting(RequestPipeline.PerAddress));
+        map(routes.MapGroup("").RequireRateLimiting(AdminPipeline.PerAddress));
         _endpoints = [.. routes.DataSources.SelectMany(static source => source.Endpoints)];
         Interlocked.Exchange(ref _replaced, new ConfigurationReloadToken()).OnReload();
     }

@@ -31,16 +31,16 @@ internal sealed class ZabDowningProvider : IFallbackDowningProvider
     public TimeSpan DownRemovalMargin => HasShortMargin ? ShortMargin : Fallback.DownRemovalMargin;
 
     public Props? DowningActorProps =>
-        _mayEvict ? Props.Create(() => new ResolverSwitch(_cluster, Fallback)) : Fallback.DowningActorProps;
+        _mayEvict ? Props.Create(() => new FallbackSwitch(_cluster, Fallback)) : Fallback.DowningActorProps;
 
-    private sealed class ResolverSwitch : ReceiveActor, IWithTimers
+    private sealed class FallbackSwitch : ReceiveActor, IWithTimers
     {
         private readonly ILoggingAdapter _log = Context.GetLogger();
         private readonly Cluster.Cluster _cluster;
         private readonly IDowningProvider _fallback;
         private IActorRef? _resolver;
 
-        public ResolverSwitch(Cluster.Cluster cluster, IDowningProvider fallback)
+        public FallbackSwitch(Cluster.Cluster cluster, IDowningProvider fallback)
         {
             _cluster = cluster;
             _fallback = fallback;

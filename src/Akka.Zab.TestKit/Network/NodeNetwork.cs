@@ -13,7 +13,7 @@ internal sealed class NodeNetwork
     private readonly List<Split> _splits = [];
 
     // Akka.Remote compares connections by their addresses, which a later one may share.
-    private readonly Dictionary<NodeConnection, (ActorSystem From, Address To)> _connections =
+    private readonly Dictionary<FaultableConnection, (ActorSystem From, Address To)> _connections =
         new(ReferenceEqualityComparer.Instance);
 
     /// <summary>True while a node is isolated, or the nodes are split.</summary>
@@ -32,13 +32,13 @@ internal sealed class NodeNetwork
     }
 
     /// <summary>Adds a connection that a node has dialled, and closes it if a fault is in its way.</summary>
-    public void Add(NodeConnection connection, ActorSystem from, Address to)
+    public void Add(FaultableConnection connection, ActorSystem from, Address to)
     {
         lock (_lock) _connections[connection] = (from, to);
         if (IsCut(from, to)) connection.Cut();
     }
 
-    public void Remove(NodeConnection connection)
+    public void Remove(FaultableConnection connection)
     {
         lock (_lock) _connections.Remove(connection);
     }
@@ -105,7 +105,7 @@ internal sealed class NodeNetwork
 
     private void Change(Action fault)
     {
-        NodeConnection[] hit;
+        FaultableConnection[] hit;
         lock (_lock)
         {
             fault();

@@ -29,7 +29,8 @@ internal sealed class NodeTransport(Transport inner, ActorSystem system, NodeNet
     {
         if (network.IsCut(system, remoteAddress))
             throw new InvalidAssociationException($"The test has cut the connection to {remoteAddress}.");
-        var connection = new NodeConnection(await inner.Associate(remoteAddress).ConfigureAwait(false), network.Remove);
+        var connection = new FaultableConnection(
+            await inner.Associate(remoteAddress).ConfigureAwait(false), network.Remove);
         network.Add(connection, system, remoteAddress);
         return connection;
     }

@@ -94,7 +94,8 @@ internal sealed class ConfirmedAnswers(
 
     public void OnPong(LearnerLink learner, long question)
     {
-        Claim.Holds(question <= confirmation.Asked, "a pong answers a ping that was sent", question, confirmation.Asked);
+        LinkCheck.Holds(
+            question <= confirmation.Asked, "a pong answers a ping that was sent", question, confirmation.Asked);
         if (!learner.Votes || learner.Phase < LearnerPhase.Established)
             return;
         confirmation.Answer(learner.Server, question);

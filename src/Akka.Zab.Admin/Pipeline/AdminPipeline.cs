@@ -19,7 +19,7 @@ internal sealed class IgnoresBody;
 internal sealed class TrailingSlash;
 
 /// <summary>The middleware that every request passes before its endpoint runs.</summary>
-internal static class RequestPipeline
+internal static class AdminPipeline
 {
     /// <summary>The name of the rate limit that applies to all routes.</summary>
     public const string PerAddress = "per-address";

@@ -6,7 +6,7 @@ namespace Akka.Zab.Protocol;
 /// Checks a message of another server against this server's state. Unlike a broken invariant, a failed check does not show which
 /// side is wrong, so it only ends the link, before the message has any effect.
 /// </summary>
-internal static class Claim
+internal static class LinkCheck
 {
     /// <param name="condition">The result of the check.</param>
     /// <param name="rule">The rule, in words.</param>

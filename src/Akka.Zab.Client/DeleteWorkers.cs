@@ -4,7 +4,7 @@ namespace Akka.Zab.Client;
 /// Deletes a subtree znode by znode, children first. All levels share one limit of workers, each of which has one
 /// request in flight and one list of children for each level.
 /// </summary>
-internal sealed class SubtreeDelete(ZabClient zab, CancellationToken cancellationToken)
+internal sealed class DeleteWorkers(ZabClient zab, CancellationToken cancellationToken)
 {
     private const int MaxWorkers = 500;
 

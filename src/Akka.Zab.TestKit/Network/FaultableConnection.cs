@@ -5,13 +5,13 @@ using Google.Protobuf;
 namespace Akka.Zab.TestKit;
 
 /// <summary>An outbound Akka.Remote connection that a fault can end at once, in both directions.</summary>
-internal sealed class NodeConnection : AssociationHandle, IHandleEventListener
+internal sealed class FaultableConnection : AssociationHandle, IHandleEventListener
 {
     private readonly AssociationHandle _inner;
-    private readonly Action<NodeConnection> _onClosed;
+    private readonly Action<FaultableConnection> _onClosed;
     private volatile bool _isCut;
 
-    public NodeConnection(AssociationHandle inner, Action<NodeConnection> onClosed)
+    public FaultableConnection(AssociationHandle inner, Action<FaultableConnection> onClosed)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         _inner = inner;

@@ -3,7 +3,7 @@ using Akka.Zab.Client.Sasl;
 namespace Akka.Zab.Client;
 
 /// <summary>The state of one connection of a <see cref="SessionMachine"/>.</summary>
-internal sealed class Attachment(
+internal sealed class AttachedConnection(
     IServerConnection connection, Heartbeat heartbeat, RenewalEvidence renewals, long since)
 {
     public IServerConnection Connection => connection;

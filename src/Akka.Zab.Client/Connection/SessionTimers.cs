@@ -25,7 +25,7 @@ internal enum SessionTimer
 /// <summary>Multiplexes the timers of a session onto one wake-up. A wake-up that is early or stale fires nothing.</summary>
 /// <param name="time">The clock; its timers are not used.</param>
 /// <param name="wakeAfter">Requests the wake-up.</param>
-internal sealed class Deadlines(TimeProvider time, Action<TimeSpan> wakeAfter)
+internal sealed class SessionTimers(TimeProvider time, Action<TimeSpan> wakeAfter)
 {
     private readonly long?[] _due = new long?[(int)SessionTimer.Probe + 1];
 
