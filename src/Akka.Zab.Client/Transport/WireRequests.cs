@@ -3,15 +3,15 @@ using Akka.Zab.Client.Jute;
 
 namespace Akka.Zab.Client.Transport;
 
-/// <summary>Requests as ZooKeeper's protocol lays them out.</summary>
+/// <summary>Encodes requests in ZooKeeper's wire protocol.</summary>
 internal static class WireRequests
 {
-    /// <summary>The numbers that stand for themselves in the protocol.</summary>
+    /// <summary>The xids that the protocol reserves.</summary>
     public const int EventXid = -1, PingXid = -2, AuthXid = -4, SetWatchesXid = -8;
 
     private const int Header = 8, MultiHeader = 9, AnyVersion = -1;
 
-    /// <summary>The first frame of a connection.</summary>
+    /// <summary>Writes the connect request, which is the first frame of a connection.</summary>
     public static void Handshake(IBufferWriter<byte> output, Connect connect)
     {
         var secret = connect.Secret.Length == 0 ? new byte[16] : connect.Secret;
@@ -28,7 +28,7 @@ internal static class WireRequests
         writer.Flush();
     }
 
-    /// <summary>The number that a request has on the wire.</summary>
+    /// <summary>Returns a request's xid on the wire.</summary>
     public static int WireXid(in NumberedRequest request) => request.Operation switch
     {
         Ping => PingXid,
@@ -37,7 +37,7 @@ internal static class WireRequests
         _ => request.Xid,
     };
 
-    /// <summary>Which operation a request is on the wire.</summary>
+    /// <summary>Returns a request's opcode.</summary>
     public static OpCode Code(Request request) => request switch
     {
         GetData => OpCode.GetData,
@@ -79,19 +79,19 @@ internal static class WireRequests
         _ => OpCode.Error,
     };
 
-    /// <summary>Whether the protocol has this request.</summary>
+    /// <summary>True if the server's protocol has this request.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="extended">Whether the server has our extensions, too; any other ends the connection at one.</param>
+    /// <param name="extended">True if the server has our extensions. Others disconnect when they get one.</param>
     public static bool Has(Request request, bool extended)
     {
         var code = Code(request);
         return code != OpCode.Error && (extended || !code.IsExtension());
     }
 
-    /// <summary>The size of a request's frame in bytes, or somewhat more if it has text.</summary>
+    /// <summary>Returns an upper bound of a request's frame size in bytes, without encoding it.</summary>
     public static int MaxSize(Request request) => Header + Size(request);
 
-    /// <summary>The exact size of a request's frame in bytes, for which it is encoded.</summary>
+    /// <summary>Encodes a request, and returns its exact frame size in bytes.</summary>
     public static int ExactSize(Request request)
     {
         var writer = new JuteWriter(new ArrayBufferWriter<byte>());
@@ -153,7 +153,7 @@ internal static class WireRequests
                 Body(ref writer, pinned.Reads);
                 break;
             case MultiRead multi:
-                // Within a multi there is only the list of names.
+                // A multi supports only getChildren, which returns no stat.
                 foreach (var read in multi.Operations)
                     Part(ref writer, read is GetChildren ? OpCode.GetChildren : Code(read), read);
                 writer.MultiHeader((int)OpCode.Error, true, AnyVersion);
@@ -270,7 +270,7 @@ internal static class WireRequests
         foreach (var text in strings) writer.String(text);
     }
 
-    // The most that a body takes.
+    // Returns an upper bound of a body's size.
     private static int Size(Request request) => request switch
     {
         Create create => JuteWriter.MaxSize(create.Path) + JuteWriter.Size(create.Data) + Size(create.Acl) + 12,

@@ -4,7 +4,7 @@ namespace Akka.Zab.Protocol;
 /// Decides whether client connections are held when this server stops serving, and whether they resume when it serves again.
 /// The reasons are in internals/protocol.md.
 /// </summary>
-/// <param name="isEnabled">Whether this server holds connections at all.</param>
+/// <param name="isEnabled">True if this server holds connections at all.</param>
 internal sealed class ServicePeriods(bool isEnabled)
 {
     // The epoch that was served last, if its connections may be held; otherwise 0.
@@ -12,12 +12,11 @@ internal sealed class ServicePeriods(bool isEnabled)
     private int currentEpoch;
 
     /// <summary>
-    /// Every leader that has served in an epoch from this one up to the server's current epoch has recorded
-    /// reattachments; 0 if nothing is known.
+    /// The epoch since which all leaders have logged reattachments as transactions; 0 if it is unknown.
     /// </summary>
     public int RecordedSince { get; private set; }
 
-    /// <summary>Counts the times that the server stopped serving. Writes of an earlier period are not forwarded.</summary>
+    /// <summary>The number of times that the server has stopped serving. Writes of an earlier period are not forwarded.</summary>
     public int Current { get; private set; }
 
     /// <summary>True if connections are held while the server does not serve.</summary>
@@ -26,13 +25,13 @@ internal sealed class ServicePeriods(bool isEnabled)
     /// <summary>Enters an epoch as its leader.</summary>
     /// <param name="epoch">The new epoch.</param>
     /// <param name="previous">
-    /// The leader's current epoch until now. No epoch between the two was established: a quorum would hold it, and one
-    /// of those servers would have had the better history.
+    /// The leader's previous epoch. No epoch between the two was established, because a server of its quorum would have
+    /// won the election.
     /// </param>
     public void Lead(int epoch, int previous) =>
         Enter(epoch, !isEnabled ? 0 : RecordedSince != 0 ? RecordedSince : previous + 1);
 
-    /// <summary>Enters an epoch with what its leader knows, or with 0.</summary>
+    /// <summary>Enters an epoch with its leader's <see cref="RecordedSince"/>.</summary>
     public void Enter(int epoch, int recordedSince) => (currentEpoch, RecordedSince) = (epoch, recordedSince);
 
     /// <summary>Starts to serve. Returns the zxid at which held connections resume, or null if they must be closed.</summary>
@@ -50,6 +49,6 @@ internal sealed class ServicePeriods(bool isEnabled)
     /// <summary>Ends the period in which clients were served.</summary>
     public void Stop() => Current++;
 
-    /// <summary>Gives up the held connections.</summary>
+    /// <summary>Releases the held connections, which then cannot resume.</summary>
     public void Release() => heldEpoch = 0;
 }

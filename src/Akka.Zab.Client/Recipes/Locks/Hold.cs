@@ -162,11 +162,11 @@ public class Hold : IAsyncDisposable
         else if (_disposed == 0) Guard(path);
     }
 
-    /// <summary>Somebody wants to know what becomes of it.</summary>
+    /// <summary>Reports this hold's release or loss to the metrics.</summary>
     internal void Measure(MeasuredHold measured)
     {
         Interlocked.Exchange(ref _measured, measured);
-        if (_isLost != 0) measured.Ended(isLoss: true); // already
+        if (_isLost != 0) measured.Ended(isLoss: true);
     }
 
     /// <summary>

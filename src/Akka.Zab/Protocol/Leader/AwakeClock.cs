@@ -1,25 +1,23 @@
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// The time that this process has been awake, as far as its own timer shows it. A process that was stopped (a paused
-/// machine, a long collection, a debugger) has its clients' touches still unread in its queues when it wakes: the time
-/// it slept through must not expire them, so one step counts no more than <paramref name="longestStepMs"/>. A clock
-/// that is set plays no part: the readings are of a monotonic clock, and one that goes back all the same counts
-/// nothing.
+/// Measures the time in which this process has run. After a pause (a suspended machine, a long GC, a debugger) the
+/// clients' heartbeats are still unread, so the pause must not expire their sessions. The step between two readings of
+/// the monotonic clock is therefore limited, and a step backwards counts as 0.
 /// </summary>
 /// <param name="startMs">The first reading.</param>
-/// <param name="longestStepMs">The most that one step counts.</param>
+/// <param name="longestStepMs">The limit of one step.</param>
 internal struct AwakeClock(long startMs, long longestStepMs)
 {
     private long _reading = startMs;
 
-    /// <summary>Milliseconds awake.</summary>
+    /// <summary>The running time in milliseconds.</summary>
     public long NowMs { get; private set; }
 
-    /// <summary>Takes a reading, at least once per longest step, and returns the time awake.</summary>
+    /// <summary>Adds a step, and returns the running time. Call it at least once per longest step.</summary>
     public long Advance(long readingMs) => Advance(readingMs, longestStepMs);
 
-    /// <summary>The same, for a timer whose interval changes.</summary>
+    /// <summary>Adds a step with its own limit, for a timer whose interval changes.</summary>
     public long Advance(long readingMs, long longestMs)
     {
         NowMs += Math.Clamp(readingMs - _reading, 0, longestMs);

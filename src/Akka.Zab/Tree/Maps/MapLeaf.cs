@@ -8,8 +8,8 @@ internal sealed class MapLeaf<TItem, TKey>(object owner, KeyedSlots<TItem, TKey>
     public KeyedSlots<TItem, TKey> Items = items;
 
     /// <summary>
-    /// What this page takes in a snapshot, for who writes snapshots. Only a committed tree has any, and a later edit changes a
-    /// copy that has none.
+    /// The cached size of this page in a snapshot; null until it is computed. Only committed pages are measured, and an
+    /// edit changes a copy, so the value is never stale.
     /// </summary>
     public PageWeight? Weight;
 
