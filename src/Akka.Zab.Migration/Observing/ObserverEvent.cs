@@ -1,7 +1,7 @@
 namespace Akka.Zab.Migration;
 
 /// <summary>What an observer learns from ZooKeeper's leader, in order. All of it is committed.</summary>
-internal abstract record ObserverEvent
+internal closed record ObserverEvent
 {
     /// <summary>A consistent tree replaces everything before it. The receiver owns the tree.</summary>
     /// <param name="Last">The transaction at <paramref name="Zxid"/>; null if none followed the leader's snapshot.</param>

@@ -20,7 +20,6 @@ internal static class FuzzyReplay
                 LoggedChange.SetAcl set => SetAcl(tree, set),
                 LoggedChange.OpenSession open => OpenSession(tree, record.Session, open),
                 LoggedChange.CloseSession close => CloseSession(tree, record.Session, close.Ephemerals, record.Zxid),
-                _ => throw new ArgumentException($"There is no rule for {change}.", nameof(record)),
             };
         }
 

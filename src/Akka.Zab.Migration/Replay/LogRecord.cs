@@ -8,7 +8,7 @@ namespace Akka.Zab.Migration;
 internal sealed record LogRecord(long Session, long Zxid, long Time, IReadOnlyList<LoggedChange> Changes, long? Digest);
 
 /// <summary>One effect of a <see cref="LogRecord"/>. Paths are UTF-8, and the root's is empty.</summary>
-internal abstract record LoggedChange
+internal closed record LoggedChange
 {
     public sealed record OpenSession(int TimeoutMs) : LoggedChange;
 

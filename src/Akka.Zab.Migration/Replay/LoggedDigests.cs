@@ -42,7 +42,7 @@ internal readonly record struct LoggedDigests
         LoggedChange.Create create => IsChildOfRoot(create.Path),
         LoggedChange.Delete delete => IsChildOfRoot(delete.Path),
         LoggedChange.CloseSession close => Array.Exists(close.Ephemerals, IsChildOfRoot),
-        _ => false,
+        LoggedChange.OpenSession or LoggedChange.SetData or LoggedChange.SetAcl => false,
     };
 
     private static bool IsChildOfRoot(byte[] path) => path.AsSpan().LastIndexOf((byte)'/') == 0;

@@ -43,7 +43,7 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
         SetDataTxn set => [set.Path],
         SetAclTxn set => [set.Path],
         CloseSessionTxn close => [.. close.Ephemerals.Union(close.Ephemerals.Select(ZnodePath.Parent))],
-        _ => [],
+        OpenSessionTxn or CheckTxn or MultiTxn or SetSequenceTxn or RefusalTxn or ReconfigTxn or ReadmitTxn => [],
     };
 
     private static string PathOf(byte[] path) => path.Length == 0 ? "/" : Encoding.UTF8.GetString(path);
@@ -60,7 +60,6 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
         LoggedChange.OpenSession open => new OpenSessionTxn(SessionPassword.Of(session), open.TimeoutMs),
         LoggedChange.CloseSession close =>
             new CloseSessionTxn([.. close.Ephemerals.Select(PathOf).Union(edit.EphemeralsOf(session)).Order(StringComparer.Ordinal)]),
-        _ => throw new ArgumentException($"There is no translation for {change}.", nameof(change)),
     };
 
     private CreateTxn Create(LoggedChange.Create create, long session)

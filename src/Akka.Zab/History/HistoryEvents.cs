@@ -7,7 +7,7 @@ namespace Akka.Zab.History;
 // undoes an earlier row is a row itself.
 
 /// <summary>A row of the journal.</summary>
-internal abstract record HistoryEvent;
+internal closed record HistoryEvent;
 
 /// <summary>The server has promised itself to an epoch.</summary>
 internal sealed record EpochAccepted(int Epoch) : HistoryEvent;

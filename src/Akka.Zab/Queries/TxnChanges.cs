@@ -14,30 +14,23 @@ internal static class TxnChanges
         var sessionEnd = header.RequestId == 0 && author is null ? HistoryOperation.SessionExpired : HistoryOperation.SessionClosed;
         // The leader deletes without a request when it reaps, and when a session has more ephemeral znodes than one transaction can name.
         var deletion = header.RequestId != 0 ? HistoryOperation.Delete : header.SessionId == 0 ? HistoryOperation.AutoDelete : sessionEnd;
-        foreach (var part in txn.Body is MultiTxn multi ? multi.Parts : [txn.Body])
+        return OfPart(txn.Body);
+
+        IEnumerable<(HistoryChange, IReadOnlyList<Acl>?)> OfPart(Txn part) => part switch
         {
-            switch (part)
-            {
-                case CreateTxn create:
-                    yield return (Change(header, HistoryOperation.Create, create.Path, 0, create.Data?.Length ?? 0), create.Acl);
-                    break;
-                case SetDataTxn set:
-                    yield return (Change(header, HistoryOperation.SetData, set.Path, set.Version, set.Data?.Length ?? 0), null);
-                    break;
-                case SetAclTxn set:
-                    yield return (Change(header, HistoryOperation.SetAcl, set.Path, set.AclVersion), set.Acl);
-                    break;
-                case DeleteTxn delete:
-                    yield return (Change(header, deletion, delete.Path), null);
-                    break;
-                case ReconfigTxn reconfig:
-                    yield return (Change(header, HistoryOperation.Reconfigure, PathRules.Config, null, reconfig.Config.Length), null);
-                    break;
-                case CloseSessionTxn close:
-                    foreach (var path in close.Ephemerals) yield return (Change(header, sessionEnd, path), null);
-                    break;
-            }
-        }
+            CreateTxn create =>
+                [(Change(header, HistoryOperation.Create, create.Path, 0, create.Data?.Length ?? 0), create.Acl)],
+            SetDataTxn set =>
+                [(Change(header, HistoryOperation.SetData, set.Path, set.Version, set.Data?.Length ?? 0), null)],
+            SetAclTxn set => [(Change(header, HistoryOperation.SetAcl, set.Path, set.AclVersion), set.Acl)],
+            DeleteTxn delete => [(Change(header, deletion, delete.Path), null)],
+            ReconfigTxn reconfig =>
+                [(Change(header, HistoryOperation.Reconfigure, PathRules.Config, null, reconfig.Config.Length), null)],
+            CloseSessionTxn close =>
+                close.Ephemerals.Select(path => (Change(header, sessionEnd, path), (IReadOnlyList<Acl>?)null)),
+            MultiTxn multi => multi.Parts.SelectMany(OfPart),
+            SetSequenceTxn or CheckTxn or RefusalTxn or OpenSessionTxn or ReadmitTxn => [],
+        };
     }
 
     private static HistoryChange Change(

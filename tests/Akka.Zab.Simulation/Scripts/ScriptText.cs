@@ -36,7 +36,6 @@ internal static class ScriptText
         HistoryTruncated truncated => $"cut after {Of(truncated.KeepUpTo)}",
         HistoryReplaced replaced => $"replaced by the snapshot of {Of(replaced.Snapshot.Zxid)}",
         SnapshotTaken taken => $"snapshot of {Of(taken.Snapshot.Zxid)} taken",
-        _ => row.GetType().Name,
     };
 
     /// <summary>What came back to a client.</summary>

@@ -222,8 +222,6 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
         public int Size => 1;
     }
 
-    internal sealed record Unknown : HistoryEvent;
-
     public sealed class Doubler : IEventAdapter
     {
         public string Manifest(object evt) => "";

@@ -47,6 +47,7 @@ public abstract class JournalTestKit : IDisposable
             $$"""
             akka.loglevel = WARNING
             akka.stdout-loglevel = OFF
+            akka.actor.serialization-bindings { "{{typeof(Unknown).AssemblyQualifiedName}}" = zab-history }
             akka.zab.journal {
               class = "{{name}}"
               connection-string = "{{SqliteFile.Prepare(Path.Combine(Folder, "journal.db")).Escaped()}}"
@@ -57,6 +58,9 @@ public abstract class JournalTestKit : IDisposable
 
     /// <inheritdoc cref="SqliteRows.Of"/>
     protected IReadOnlyList<string> Ask(string sql) => SqliteRows.Of(DataSource, sql);
+
+    /// <summary>An event that is bound to the history's serializer, which has no format for it.</summary>
+    private protected sealed record Unknown;
 }
 
 /// <summary>The test is the persistent actor.</summary>

@@ -43,7 +43,6 @@ internal static class TransactionPrint
         ReconfigTxn => "reconfig",
         RefusalTxn => "error",
         ReadmitTxn => "readmit",
-        _ => txn.GetType().Name,
     };
 
     // Identities are quoted, because a client chooses them and they may contain spaces.
@@ -67,7 +66,7 @@ internal static class TransactionPrint
         OpenSessionTxn open => $" timeout {open.TimeoutMs} ms",
         CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(TerminalText.Escape))}",
         ReconfigTxn reconfig => $" {TerminalText.Quote(Encoding.UTF8.GetString(reconfig.Config))}",
-        _ => "",
+        CloseSessionTxn or CheckTxn or ReadmitTxn => "",
     };
 
     private static string Text(IReadOnlyList<Acl> acl) =>

@@ -10,7 +10,7 @@ internal sealed record MemberSyntax(IReadOnlyList<string> Path, ValueSyntax Valu
 /// <summary>A value. Its pieces are concatenated to one string, list or section.</summary>
 internal sealed record ValueSyntax(Location Location, IReadOnlyList<PieceSyntax> Pieces);
 
-internal abstract record PieceSyntax(Location Location);
+internal closed record PieceSyntax(Location Location);
 
 /// <summary>A string, or the white space between two pieces.</summary>
 internal sealed record TextPiece(Location Location, string Text, bool IsQuoted) : PieceSyntax(Location)

@@ -84,7 +84,7 @@ internal static class MessageText
         ReadmitTxn => "re-admit voter",
         CloseSessionTxn { Ephemerals: [] } => "close session",
         CloseSessionTxn close => $"close session, delete {string.Join(' ', close.Ephemerals)}",
-        _ => body.GetType().Name,
+        SetAclTxn or SetSequenceTxn or CheckTxn => body.GetType().Name,
     };
 
     private static string Members(byte[] config) =>

@@ -12,7 +12,7 @@ namespace Akka.Zab.Tree;
 internal readonly record struct PieceKey(object Mark, long Number = 0, int Count = 0);
 
 /// <summary>A unit of a tree that is never split across snapshot parts.</summary>
-internal abstract record Piece
+internal closed record Piece
 {
     public abstract PieceKey Key { get; }
 

@@ -51,27 +51,22 @@ internal static class Footprint
     }
 
     /// <summary>An upper bound on what a transaction adds to any tree; 0 if it is never refused for its size.</summary>
-    public static long MostAddedBy(Txn txn)
+    public static long MostAddedBy(Txn txn) => txn switch
     {
-        switch (txn)
-        {
-            case CreateTxn create:
-                // A character takes up to three bytes in a name, and the znode's parent may have been a leaf.
-                return OfLeaf + (2 * OfParent) + OfFirstPage + (3L * create.Path.Length) + OfIndexed(create.Path)
-                    + (create.Data?.Length ?? 0) + Of(create.Acl);
-            case SetDataTxn set:
-                return set.Data?.Length ?? 0;
-            case SetAclTxn set:
-                return OfParent + Of(set.Acl);
-            case SetSequenceTxn:
-                return OfParent;
-            case MultiTxn multi:
-                var bytes = 0L;
-                foreach (var part in multi.Parts)
-                    bytes += MostAddedBy(part);
-                return bytes;
-            default:
-                return 0;
-        }
+        // A character takes up to three bytes in a name, and the znode's parent may have been a leaf.
+        CreateTxn create => OfLeaf + (2 * OfParent) + OfFirstPage + (3L * create.Path.Length) + OfIndexed(create.Path)
+            + (create.Data?.Length ?? 0) + Of(create.Acl),
+        SetDataTxn set => set.Data?.Length ?? 0,
+        SetAclTxn set => OfParent + Of(set.Acl),
+        SetSequenceTxn => OfParent,
+        MultiTxn multi => MostAddedBy(multi.Parts),
+        DeleteTxn or CheckTxn or RefusalTxn or OpenSessionTxn or CloseSessionTxn or ReconfigTxn or ReadmitTxn => 0,
+    };
+
+    private static long MostAddedBy(Txn[] parts)
+    {
+        var bytes = 0L;
+        foreach (var part in parts) bytes += MostAddedBy(part);
+        return bytes;
     }
 }
