@@ -40,7 +40,7 @@ public sealed class BackupCommandTests : IDisposable
         var later = new Tree.ZnodeTree(Tree.ZnodeTree.Empty.State with { LastZxid = 0x500000001 });
         byte[] bytes = [.. Tree.SnapshotFile.Compress(later, DateTimeOffset.UnixEpoch).SelectMany(part => part)];
         await File.WriteAllBytesAsync(Target, bytes);
-        await using var empty = await Admin.AdminServer.StartAsync("");
+        await using var empty = await AdminServer.StartAsync("");
         string[] backup = ["backup", Target, "--servers", empty.Clients];
 
         Assert.Contains("warning", (await InProcessCommand.RunAsync(backup)).Errors);
@@ -142,7 +142,7 @@ public sealed class BackupCommandTests : IDisposable
     [ToolFact(Costs.SystemCalls.Strace)]
     public async Task The_file_is_synced_before_it_is_renamed_and_its_folder_afterwards()
     {
-        await using var server = await Admin.AdminServer.StartAsync("");
+        await using var server = await AdminServer.StartAsync("");
         var trace = Path.Combine(_folder, "trace");
 
         await ZabProcess.CommandFor(["backup", Target, "--servers", server.Clients])

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests;
 

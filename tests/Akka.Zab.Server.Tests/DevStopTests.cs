@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Tests.Settings;
-
 namespace Akka.Zab.Server.Tests;
 
 [Trait("Tier", "System")]

@@ -321,7 +321,7 @@ public class MembersTests
         var leader = await ensemble.LeaderAsync();
         var server = leader == 1 ? 2 : 1;
         var leaving = 6 - leader - server;
-        var (exitCode, output) = await Compatibility.KazooAndZkCliTests.RunAsync(
+        var (exitCode, output) = await RunToolAsync(
             Python, null, "-c", KazooScenario, $"127.0.0.1:{ensemble.Ports[server - 1]}", $"{leaving}");
         Assert.True(exitCode == 0 && output.Contains("scenario done"), output);
     }
@@ -337,7 +337,7 @@ public class MembersTests
         await using var admin = await AdminAsync($"127.0.0.1:{ensemble.Ports[server - 1]}");
         var members = Encoding.UTF8.GetString((await admin.GetDataAsync("/zookeeper/config")).Data!).Split('\n');
         var line = members.Single(member => member.StartsWith($"server.{leaving}=", StringComparison.Ordinal));
-        var (exitCode, output) = await Compatibility.KazooAndZkCliTests.RunAsync(
+        var (exitCode, output) = await RunToolAsync(
             ZkCli,
             $"""
             reconfig -remove {leaving}
@@ -442,4 +442,7 @@ public class MembersTests
         Assert.True(exitCode == expected, output);
         return output;
     }
+
+    static Task<(int ExitCode, string Output)> RunToolAsync(string program, string? input, params string[] arguments) =>
+        new Command([program, .. arguments]).RunAsync(Hang.Limit, input);
 }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -12,15 +12,8 @@ namespace Akka.Zab.Server.Tests;
 /// </summary>
 internal static class Program
 {
-    public const string StartsServers = "start-servers";
-
     static async Task Main(string[] arguments)
     {
-        if (arguments is [StartsServers])
-        {
-            await (await ServerProcesses.StartAsync()).DisposeAsync();
-            return;
-        }
 
         if (arguments is [Disaster.DisasterTests.Mode, var logs])
         {
@@ -34,11 +27,6 @@ internal static class Program
             return;
         }
 
-        if (arguments is [Containers.Chart.ChartApplication.Mode, var address, var servers, var seeds])
-        {
-            await Containers.Chart.ChartApplication.RunAsync(address, servers, seeds);
-            return;
-        }
 
         var system = ActorSystem.Create("owner", ConfigurationFactory.ParseString(arguments[1]));
         var lease = LeaseProvider.Get(system).GetLease("resource", "my-lease", arguments[0]);

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Akka.Event;
 using Akka.Zab.Server.Host.Logs;
-using Akka.Zab.Server.Tests.Settings;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Server.Tests;

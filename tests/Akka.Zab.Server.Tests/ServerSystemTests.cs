@@ -2,7 +2,6 @@ using System.Net;
 using Akka.Actor;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Host.ClusterMembership;
-using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -1,6 +1,3 @@
-using Akka.Zab.Server.Tests.Manual;
-using Akka.Zab.Server.Tests.Settings;
-
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>A server that exits unexpectedly leaves its reason.</summary>
@@ -41,7 +38,7 @@ public sealed class UnexpectedExitTests : IDisposable
     [Fact]
     public async Task A_benchmark_keeps_the_log_and_the_exit_code()
     {
-        var (_, output) = await ChartTests.Benchmarks("backup", "1")
+        var (_, output) = await Repository.Benchmarks("backup", "1")
             .With("WORK_DIR", _files.Folder).With("PORT_OFFSET", $"{FreePorts.InARow(1) - 2181}")
             .With("ZAB_SETTINGS", "akka.zab.tick-time = never").RunAsync();
 

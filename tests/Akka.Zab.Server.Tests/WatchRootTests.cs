@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests;
 

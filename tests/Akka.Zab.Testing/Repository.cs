@@ -17,6 +17,10 @@ public static class Repository
         return Path.GetFullPath(Path.Combine(Folder, project, "bin", own.Parent!.Name, own.Name, file));
     }
 
+    /// <summary>A command of the benchmark program, which the test's project must have built.</summary>
+    public static Command Benchmarks(params string[] arguments) =>
+        new([Command.DotNetHost, Built("tests/Akka.Zab.Benchmarks", "zab-benchmarks.dll"), .. arguments]);
+
     private static string Find()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);

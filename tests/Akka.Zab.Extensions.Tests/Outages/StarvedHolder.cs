@@ -86,7 +86,7 @@ internal static class StarvedHolder
         group.Add("lease-callback", told.Token);
         group.Add("check-lease", () => !lease.CheckLease());
         var stopped = new CancellationTokenSource();
-        var child = Leadership.Worker.Of(_ => group.Add("child", stopped.Token), stopped: stopped.Cancel);
+        var child = Worker.Of(_ => group.Add("child", stopped.Token), stopped: stopped.Cancel);
         system.ActorOf(ZabLeadership.Props(_ => new(zab), $"/{group.Name}/child", _ => child));
         var leader = system.ActorOf(Props.Create(() => new Leader(group)).WithDispatcher("pinned"));
         ZabClientActor.Start(system, new ZabSessions(_ => Task.FromResult(zab)))

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Zab.Server.Host.ClusterMembership;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 

@@ -4,8 +4,6 @@ using Akka.Cluster;
 using Akka.Hosting;
 using Akka.Remote;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Tests.Dependents;
-using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 

@@ -9,7 +9,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Extensions;
 using Akka.Zab.Hosting;
 using Akka.Zab.Replica;
-using Akka.Zab.Server.Tests.Port;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 

@@ -9,7 +9,6 @@ using Akka.Zab.Client.Coordination;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Extensions;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Tests.Port;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;

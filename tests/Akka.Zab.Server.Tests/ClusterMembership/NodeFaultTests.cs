@@ -4,7 +4,6 @@ using Akka.Hosting;
 using Akka.Remote;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Host.ClusterMembership;
-using Akka.Zab.Server.Tests.Port;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 

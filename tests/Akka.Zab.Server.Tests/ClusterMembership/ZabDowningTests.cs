@@ -9,7 +9,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Tests.Port;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.Settings;
 using Akka.Zab.ZooKeeper;
 
 namespace Akka.Zab.Server.Tests.Corruption;

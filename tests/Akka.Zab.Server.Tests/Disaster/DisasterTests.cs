@@ -1,8 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.Manual;
 using Akka.Zab.Server.Tests.Replacement;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Disaster;
 

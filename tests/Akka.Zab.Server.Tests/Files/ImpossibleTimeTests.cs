@@ -1,8 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Migration;
 using Akka.Zab.Server.Cli.Migration;
-using Akka.Zab.Server.Tests.Migration;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Files;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Zab.Archive;
 using Akka.Zab.Server.Host;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Files;
 

@@ -1,6 +1,5 @@
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.History;
-using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests.History;
 

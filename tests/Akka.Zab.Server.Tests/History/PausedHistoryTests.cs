@@ -1,7 +1,5 @@
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.History;
-using Akka.Zab.Server.Tests.Admin;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.History;
 

@@ -8,8 +8,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Remoting;
 using Akka.Zab.Server.Cli.Init;
-using Akka.Zab.Server.Tests.Port;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Init;
 

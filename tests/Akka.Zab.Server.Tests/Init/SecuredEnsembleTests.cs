@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Server.Tests.Operation;
 
 namespace Akka.Zab.Server.Tests.Init;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Server.Cli.Init;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Init;
 

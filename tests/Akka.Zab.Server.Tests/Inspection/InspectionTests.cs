@@ -4,7 +4,6 @@ using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Inspection;
-using Akka.Zab.Server.Tests.Released;
 using Akka.Zab.Server.Tests.Znodes;
 using Akka.Zab.Tree;
 using Microsoft.Data.Sqlite;

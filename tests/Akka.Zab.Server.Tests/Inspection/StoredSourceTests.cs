@@ -3,10 +3,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
-using Akka.Zab.Server.Tests.Admin;
-using Akka.Zab.Server.Tests.Released;
 using Microsoft.Data.Sqlite;
-using static Akka.Zab.Server.Tests.InProcessCommand;
+using static Akka.Zab.Testing.InProcessCommand;
 
 namespace Akka.Zab.Server.Tests.Inspection;
 

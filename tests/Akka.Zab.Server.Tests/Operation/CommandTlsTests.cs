@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Connections;
-using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests.Operation;
 

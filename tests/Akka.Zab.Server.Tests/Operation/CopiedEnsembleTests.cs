@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Tests.Init;
-using Akka.Zab.Server.Tests.Manual;
 
 namespace Akka.Zab.Server.Tests.Operation;
 

@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Tests.Settings;
-
 namespace Akka.Zab.Server.Tests.Operation;
 
 /// <summary>A data folder that the next reboot empties.</summary>

@@ -2,9 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Health;
-using Akka.Zab.Server.Tests.Admin;
-using Akka.Zab.Server.Tests.Init;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Operation;
 

@@ -1,6 +1,3 @@
-using Akka.Zab.Server.Tests.Examples;
-using Akka.Zab.Server.Tests.Manual;
-
 namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>Runs the manual's upgrade script. Each host's <c>/opt</c> is a folder, and the test is systemd.</summary>

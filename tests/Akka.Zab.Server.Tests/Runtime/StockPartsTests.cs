@@ -5,7 +5,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Cli;
 using Akka.Zab.Server.Configuration;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Runtime;
 

@@ -108,7 +108,7 @@ public sealed class CheckWarningsTests : IDisposable
         string[] check = ["check", _files.Write("zab.conf", settings), "--data", _files.PathOf("data")];
         Assert.DoesNotContain("another journal", (await InProcessCommand.RunAsync(check)).Output);
 
-        await using (var production = await Port.InProcessServer.StartAsync(1, [], settings))
+        await using (var production = await InProcessServer.StartAsync(1, [], settings))
             await production.ServingAsync();
 
         Assert.Contains("belong to another journal", (await InProcessCommand.RunAsync(check)).Output);

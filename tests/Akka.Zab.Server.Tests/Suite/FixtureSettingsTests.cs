@@ -1,9 +1,7 @@
 using System.IO.Enumeration;
 using Akka.Configuration;
 using Akka.Zab.Sample.Demo;
-using Akka.Zab.Server.Tests.Admin;
 using Akka.Zab.Server.Tests.ClusterMembership;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Suite;
 
@@ -72,8 +70,8 @@ public sealed class FixtureSettingsTests : IDisposable
 
         var program = OfProgram(Member);
         yield return (nameof(FixtureSettings), program, OfProgram($"{Member}\n{FixtureSettings.Member}"));
-        await using (var server = await Port.InProcessServer.StartAsync(1, FreePorts.Of(1)))
-            yield return (nameof(Port.InProcessServer), program, server.Plan.Config);
+        await using (var server = await InProcessServer.StartAsync(1, FreePorts.Of(1)))
+            yield return (nameof(InProcessServer), program, server.Plan.Config);
         await using (var processes = new ServerProcesses())
             yield return (nameof(ServerProcesses), program, OfProgram(processes.Hocon(1)));
         yield return (nameof(DevSmokeTests), program, OfProgram(Member, DevSmokeTests.Settings));

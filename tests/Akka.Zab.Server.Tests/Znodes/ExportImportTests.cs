@@ -2,7 +2,6 @@ using System.Text.Json;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Restoring;
 using Akka.Zab.Client.Subtrees;
-using Akka.Zab.Server.Tests.Admin;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Tests.Znodes;

@@ -13,6 +13,7 @@ namespace Akka.Zab.Server.Tests.Znodes;
 /// other test runs meanwhile, because this one sets ZAB_SERVERS.
 /// </summary>
 [Trait("Tier", "System"), Collection(EnvironmentVariable.Collection)]
+[CollectionDefinition(EnvironmentVariable.Collection, DisableParallelization = true)]
 public sealed class ImportPropertyTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Variable = "ZAB_SERVERS";

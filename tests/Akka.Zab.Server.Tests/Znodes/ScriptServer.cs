@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests.Znodes;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests.Znodes;
 
