@@ -15,11 +15,12 @@ internal sealed class SyncFailedException(string path, string cause)
 /// Makes files survive a power failure, or throws <see cref="SyncFailedException"/>. A name belongs to the folder, so
 /// syncing the file is not enough.
 /// </summary>
+/// <remarks>.NET cannot sync a folder, has no <c>fdatasync</c>, and reports a failed sync like any I/O error.</remarks>
 internal static class DurableFiles
 {
     private const int EINTR = 4, EBADF = 9, EACCES = 13, EINVAL = 22, ENOTTY = 25, F_FULLFSYNC = 51;
 
-    // .NET's own methods return normally after a failed fsync. A DllImport would bypass a preloaded library's fsync.
+    // A DllImport would bypass a preloaded library's fsync.
     private static readonly Lazy<FsyncFunction> Fsync = Export("fsync"), Fdatasync = Export("fdatasync");
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl, SetLastError = true)]
