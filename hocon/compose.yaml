@@ -1,6 +1,6 @@
 # Three servers on one machine, for development and tests. There is no TLS. Needs Docker Compose 2.23.1 or later.
 #
-#   dotnet publish src/Akka.Zab.Server --os linux -t:PublishContainer
+#   dotnet publish src/Akka.Zab.Server --os linux -t:PublishContainer -p:LocalRegistry=Docker
 #   cd hocon
 #   (umask 077; echo "ZAB_SECRET=$(openssl rand -hex 24)" > .env)
 #   docker compose up --wait
