@@ -77,7 +77,7 @@ public sealed class ZabElection
     public Task<Hold> LeadAsync(CancellationToken cancellation = default) =>
         JoinAsync(new RetryPolicy(RetryScope.Transient), cancellation);
 
-    internal async Task<Hold> JoinAsync(RetryPolicy policy, CancellationToken cancellation) =>
+    private async Task<Hold> JoinAsync(RetryPolicy policy, CancellationToken cancellation) =>
         _lead = await _source.RetryAsync(
             zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), policy, cancellation)
             .ConfigureAwait(false);
@@ -114,42 +114,54 @@ public sealed class ZabElection
             {
                 await work(lead, stop).ConfigureAwait(false);
             }
-            catch (ZabException e)
-                when (!lead.IsHeld && (_source.Renews ? RetryRules.IsTransient(e) : e is SessionExpiredException))
+            catch (Exception e) when (e is OperationCanceledException
+                ? lead.Lost.IsCancellationRequested && !cancellation.IsCancellationRequested
+                : !lead.IsHeld && (_source.Renews ? RetryRules.IsTransient(e) : e is SessionExpiredException))
             {
-                // The work's own calls failed with the session that held the leadership. If no session is left,
-                // rejoining fails too.
+                // The work has ended with the leadership or its session. If no session is left, rejoining fails too.
             }
         }
     }
 
-    /// <summary>The loop of every candidate: it stands, works while it leads, steps down, and stands again.</summary>
-    /// <param name="work">What to do while leading.</param>
+    /// <summary>The loop of every candidate: it joins, works while it leads, steps down, and rejoins.</summary>
+    /// <param name="work">Runs one term. The lock node is released only after it has ended.</param>
     /// <param name="policy">Decides about failures to join.</param>
     /// <param name="cancellation">Ends the operation.</param>
+    /// <param name="rejoin">
+    /// Runs after each term or failure, and is told whether a lock node is left. It may pause, and returns false to end
+    /// the loop. Without it, the candidate rejoins at once, and a failure is thrown.
+    /// </param>
     internal async Task RunTermsAsync(
-        Func<Hold, CancellationToken, Task> work, RetryPolicy policy, CancellationToken cancellation)
+        Func<Hold, CancellationToken, Task> work, RetryPolicy policy, CancellationToken cancellation,
+        Func<Exception?, bool, Task<bool>>? rejoin = null)
     {
         using var use = _source.Use();
-        while (true)
+        for (OwnedZnode? unreleased = null; ;)
         {
-            var lead = await JoinAsync(policy, cancellation).ConfigureAwait(false);
-            await using var _ = lead.ConfigureAwait(false);
-            policy.Reset();
-            // The source is not disposed of, because the loss may cancel it at any time.
-            var stop = new CancellationTokenSource();
-            lead.CancelWhenLost(stop);
-            using var cancelled = cancellation.Register(stop.Cancel);
+            Exception? failure = null;
             try
             {
-                await work(lead, stop.Token).ConfigureAwait(false);
+                // A lock node whose release was refused blocks every candidate, also this one.
+                if (unreleased is not null) await unreleased.DeleteAsync().ConfigureAwait(false);
+                unreleased = null;
+                var lead = await JoinAsync(policy, cancellation).ConfigureAwait(false);
+                unreleased = new OwnedZnode(lead.Client, lead.Path);
+                await using (lead.ConfigureAwait(false))
+                {
+                    policy.Reset();
+                    // The source is not disposed of, because the loss may cancel it at any time.
+                    var stop = new CancellationTokenSource();
+                    lead.CancelWhenLost(stop);
+                    using var cancelled = cancellation.Register(stop.Cancel);
+                    await work(lead, stop.Token).ConfigureAwait(false);
+                }
+                unreleased = null;
             }
-            catch (OperationCanceledException)
-                when (lead.Lost.IsCancellationRequested && !cancellation.IsCancellationRequested)
+            catch (Exception e) when (rejoin is not null)
             {
-                // Not the caller's affair: it stands again.
+                failure = e;
             }
-            cancellation.ThrowIfCancellationRequested();
+            if (rejoin is not null && !await rejoin(failure, unreleased is not null).ConfigureAwait(false)) return;
         }
     }
 
