@@ -104,7 +104,14 @@ internal sealed class OwnedZnode(ZabClient zab, string path, long? createdZxid =
 
     /// <summary>Deletes the znode in a transaction that checks the creating zxid, whichever session owns it.</summary>
     /// <exception cref="UnimplementedException">The servers are Apache ZooKeeper.</exception>
-    public Task DeleteAtomicallyAsync() => RetryAsync(zab, DeleteCheckedAsync);
+    public Task DeleteAtomicallyAsync() => RetryAsync(zab, async client =>
+    {
+        var outcome = await TryWriteAsync(client, [new Delete(path)], CancellationToken.None).ConfigureAwait(false);
+        if (!IsGone(outcome)) throw ZabException.For(outcome, path);
+    });
+
+    // BadVersion means that another znode has its name.
+    private static bool IsGone(ZabError outcome) => outcome is ZabError.Ok or ZabError.NoNode or ZabError.BadVersion;
 
     // A read-only server keeps the client connected, so nothing would limit the wait of a release.
     private static Task RetryAsync(ZabClient client, Func<ZabClient, Task> delete) =>
@@ -119,7 +126,7 @@ internal sealed class OwnedZnode(ZabClient zab, string path, long? createdZxid =
     private async Task DeleteIfOwnAsync(ZabClient client)
     {
         var outcome = await TryWriteAsync(client, [new Delete(path)], CancellationToken.None).ConfigureAwait(false);
-        if (outcome is ZabError.Ok or ZabError.NoNode or ZabError.BadVersion or ZabError.SessionExpired) return;
+        if (IsGone(outcome) || outcome == ZabError.SessionExpired) return;
         // A unique name needs no check at first, which keeps the release of a lock to one request.
         for (var mustCheck = createdZxid is not null; ; mustCheck = true)
         {
@@ -141,25 +148,12 @@ internal sealed class OwnedZnode(ZabClient zab, string path, long? createdZxid =
         }
     }
 
-    private async Task DeleteCheckedAsync(ZabClient client)
-    {
-        try
-        {
-            await client.MultiAsync([CheckOwn(), new Delete(path)]).ConfigureAwait(false);
-        }
-        catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.BadVersion)
-        {
-            // The znode is gone, or another one has its name.
-        }
-    }
-
-    private CheckAccess CheckOwn() => new(path, Permissions.Read, createdZxid!.Value);
-
     private async Task<ZabError> TryWriteAsync(
         ZabClient client, WriteRequest[] writes, CancellationToken cancellationToken)
     {
-        if (createdZxid is null) return ZabError.Unimplemented;
-        var reply = await client.CallAsync(new Multi([CheckOwn(), .. writes]), cancellationToken).ConfigureAwait(false);
+        if (createdZxid is not { } created) return ZabError.Unimplemented;
+        var multi = new Multi([new CheckAccess(path, Permissions.Read, created), .. writes]);
+        var reply = await client.CallAsync(multi, cancellationToken).ConfigureAwait(false);
         return reply switch
         {
             // A value near the size limit fits only into a request by itself.
