@@ -68,11 +68,12 @@ internal sealed class LostRequests
         reply is not (null or ErrorReply { Error: not ZabError.ConnectionLoss } or MultiReply { Error: not 0 });
 
     private ErrorReply? OfRead(InFlight lost, LostWrites laterWrites) =>
-        !lost.Call!.IsUnordered && laterWrites.MayAffect(lost.Request) ? ErrorDetails.ReadOvertaken : Oversize(lost);
+        !lost.Call!.IsUnordered && laterWrites.MayAffect(lost.Request) ? ErrorDetails.ReadOvertaken
+            : OversizeRequests.ErrorOf(lost, _requestLimit);
 
     private Reply? OfOther(InFlight lost)
     {
-        if (!_isTracked) return Oversize(lost) ?? ConnectionLoss;
+        if (!_isTracked) return OversizeRequests.ErrorOf(lost, _requestLimit) ?? ConnectionLoss;
         // The writes behind credentials depend on them.
         if (lost.Request is AddAuth) return null;
         if (!IsRecoverable(lost.Request)) return ConnectionLoss;
@@ -80,8 +81,4 @@ internal sealed class LostRequests
         // A replica knows a subtree delete only as a multi of deletes.
         return lost.Request is DeleteTree && result is MultiReply ? DoneReply.Instance : result;
     }
-
-    // A request that makes servers drop the connection must not be repeated forever.
-    private ErrorReply? Oversize(InFlight lost) =>
-        _requestLimit is null ? ErrorDetails.DroppedForSize(lost.Request, lost.Bytes) : null;
 }

@@ -1,4 +1,6 @@
 using Akka.Zab.Client.Transport;
+using static System.FormattableString;
+using static Akka.Zab.Client.ErrorDetails;
 
 namespace Akka.Zab.Client;
 
@@ -17,11 +19,19 @@ internal sealed class OversizeRequests(TimeProvider time)
     private int _lostSize;
     private long _lostAt;
 
-    /// <summary>Records the requests of a lost connection whose server had announced no limit.</summary>
-    public void OnLost(IEnumerable<InFlight> requests)
+    /// <summary>Returns the error of a lost request that may have caused the loss, and so is not repeated.</summary>
+    public static ErrorReply? ErrorOf(InFlight lost, int? announcedLimit) => !IsSuspect(lost, announcedLimit) ? null
+        : new ErrorReply(lost.Request.IsRepeatable ? ZabError.MarshallingError : ZabError.ConnectionLoss)
+        {
+            Detail = (lost.Request.IsRepeatable ? "" : "The request may or may not have been done. ")
+                + Invariant($"The connection was lost after a request of {lost.Bytes:N0} bytes. ZooKeeper closes it ")
+                + Invariant($"if a request exceeds jute.maxbuffer, {DefaultRequestLimit:N0} bytes by default."),
+        };
+
+    /// <summary>Records the requests of a lost connection.</summary>
+    public void OnLost(IEnumerable<InFlight> requests, int? announcedLimit)
     {
-        var first = requests.FirstOrDefault(static sent => sent.Bytes > ErrorDetails.DefaultRequestLimit);
-        if (first.Call is null) return;
+        if (requests.FirstOrDefault(sent => IsSuspect(sent, announcedLimit)) is not { Call: not null } first) return;
         (_losses, _lostSize, _lostAt) = (_losses + 1, WireRequests.MaxSize(first.Request), time.GetTimestamp());
     }
 
@@ -31,9 +41,11 @@ internal sealed class OversizeRequests(TimeProvider time)
     }
 
     /// <summary>Returns the refusal of a request as large as those that keep being lost; null for any other.</summary>
-    public ErrorReply? RefusalOf(Request request) =>
-        _losses >= MaxLosses && time.GetElapsedTime(_lostAt) < RefusalTime
+    public ErrorReply? RefusalOf(Request request, int? announcedLimit) =>
+        announcedLimit is null && _losses >= MaxLosses && time.GetElapsedTime(_lostAt) < RefusalTime
         && WireRequests.MaxSize(request) is var size && size >= _lostSize
-            ? ErrorDetails.TooLarge(size, limit: null)
+            ? TooLarge(size, limit: null)
             : null;
+
+    private static bool IsSuspect(InFlight lost, int? limit) => limit is null && lost.Bytes > DefaultRequestLimit;
 }
