@@ -92,7 +92,6 @@ internal static class Answers
 
     private static ErrorReply Invalid(string detail) => new(ZabError.BadArguments) { Detail = detail };
 
-    private static string? FailedPath(Multi multi, MultiReply reply) => multi.Operations.Zip(reply.Results)
-        .Where(pair => pair.Second is ErrorReply failed && failed.Error == reply.Error)
-        .Select(static pair => RequestValidation.PathOf(pair.First)).FirstOrDefault();
+    private static string? FailedPath(Multi multi, MultiReply reply) =>
+        ZabClient.FailedOperation(multi, reply) is { } failed ? RequestValidation.PathOf(failed) : null;
 }
