@@ -123,7 +123,7 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
         var blockers = new HashSet<Contender>(ReferenceEqualityComparer.Instance);
         foreach (var one in queue)
         {
-            if (LockRules.SharedOrExclusive([.. earlier.Values, one.WaitNode], upgrade) == one.WaitNode)
+            if (LockRules.BlockerOfUpgrade([.. earlier.Values, one.WaitNode], upgrade) == one.WaitNode)
                 blockers.Add(one);
             earlier.TryAdd(one.WaitNode.Kind, one.WaitNode);
         }

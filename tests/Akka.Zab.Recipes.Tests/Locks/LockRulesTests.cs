@@ -69,7 +69,7 @@ public class LockRulesTests
         var line = WaitingLine.Order(
             ["a__READ__0000000001", $"upgradeable-{Id}-0000000002", "b__READ__0000000003", $"upgrading-{Id}-0000000004"]);
 
-        Assert.Equal(line[0], LockRules.SharedOrExclusive(line, line[^1]));
+        Assert.Equal(line[0], new QueueListing(line, default).BlockerOf(line[^1]));
     }
 
     [Theory]
@@ -82,8 +82,9 @@ public class LockRulesTests
     public void A_sort_key_lies_between_Curators_earlier_nodes_and_the_own_sequence_number(int curator, int? key, bool isRight)
     {
         var mine = WaitNode.Parse($"exclusive-{Id}-{NodeTags.Lock(NodeTags.Writer, key)}0000000005")!;
+        var listing = new QueueListing(WaitingLine.Order([mine.Name, $"a__WRIT__{curator:D10}"]), default);
 
-        Assert.Equal(isRight, NodeTags.IsSortedRight(WaitingLine.Order([mine.Name, $"a__WRIT__{curator:D10}"]), mine, key));
+        Assert.Equal(isRight, listing.IsSortedRight(mine, key));
     }
 
     [Theory]
@@ -103,7 +104,7 @@ public class LockRulesTests
     private static string? Waits(string text, string mine)
     {
         var line = Parse(text);
-        return LockRules.SharedOrExclusive(line, line.Single(ticket => ticket.Name == mine))?.Name;
+        return new QueueListing(line, default).BlockerOf(line.Single(ticket => ticket.Name == mine))?.Name;
     }
 
     private static string Kind(char letter) => letter switch

@@ -9,22 +9,6 @@ internal static class LockRules
     public const string
         Exclusive = "exclusive", Shared = "shared", Upgradeable = "upgradeable", Upgrading = "upgrading";
 
-    /// <summary>
-    /// With shared holders: these wait for the nearest earlier writer, or one who is becoming a writer; one who may
-    /// become a writer waits for his like too; a writer waits for everybody.
-    /// </summary>
-    public static WaitNode? SharedOrExclusive(IReadOnlyList<WaitNode> line, WaitNode mine)
-    {
-        if (mine.Kind == Upgrading) return LastInTheWay(line, mine);
-        WaitNode? before = null;
-        foreach (var node in line)
-        {
-            if (node.Name == mine.Name) break;
-            if (Blocks(node.Kind, mine.Kind)) before = node;
-        }
-        return before;
-    }
-
     /// <summary>True if a node of one kind waits for an earlier node of another. Does not apply to upgrades.</summary>
     public static bool Blocks(string earlier, string kind) => kind switch
     {
@@ -53,9 +37,12 @@ internal static class LockRules
         return true;
     }
 
-    // Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers take an
-    // upgradeable reader for a writer. A second upgrade waits for the first.
-    private static WaitNode? LastInTheWay(IReadOnlyList<WaitNode> line, WaitNode mine)
+    /// <summary>Returns the last reader that reads, or an earlier upgrade; null if the upgrade's turn has come.</summary>
+    /// <remarks>
+    /// Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers
+    /// take an upgradeable reader for a writer.
+    /// </remarks>
+    public static WaitNode? BlockerOfUpgrade(IReadOnlyList<WaitNode> line, WaitNode mine)
     {
         WaitNode? last = null;
         var (readersRead, foreignReadersRead) = (true, true);

@@ -1,13 +1,5 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>One listing of a wait queue.</summary>
-/// <param name="Line">The lock nodes, in order.</param>
-/// <param name="Stat">The stat of their parent.</param>
-internal sealed record QueueListing(List<WaitNode> Line, Stat Stat)
-{
-    public bool Has(WaitNode node) => Line.BinarySearch(node, WaitNode.BySequence) is >= 0 and var at && Line[at] == node;
-}
-
 /// <summary>
 /// A client's cached view of one wait queue. Its waiters share the cache, because listing the whole queue on every join
 /// and wake-up would cost quadratic time and memory.
@@ -28,11 +20,10 @@ internal sealed class QueueCache : IDisposable
     private readonly ZabClient _zab;
     private readonly string _path;
     private readonly Func<string, WaitNode?> _parse;
-    private List<WaitNode> _known = [];
+    private NodesByKind _known = new([]);
     private QueueListing? _listed;
     private TaskCompletionSource<(Reply Reply, QueueListing? State)>? _nextListing;
     private bool _isListing;
-    private bool _hasSortKeyReaders;
     private int _users;
 
     private QueueCache(ZabClient zab, string path, Func<string, WaitNode?> parse) => (_zab, _path, _parse) = (zab, path, parse);
@@ -52,15 +43,13 @@ internal sealed class QueueCache : IDisposable
     /// <summary>Records a node that this client has created, for later waiters to wait for.</summary>
     public void Add(WaitNode node)
     {
-        lock (_lock)
-            if (_known.BinarySearch(node, WaitNode.BySequence) is < 0 and var at) _known.Insert(~at, node);
+        lock (_lock) _known.Add(node);
     }
 
     /// <summary>Records that a node is gone.</summary>
     public void Remove(WaitNode node)
     {
-        lock (_lock)
-            if (IndexOf(node) is >= 0 and var at) _known.RemoveAt(at);
+        lock (_lock) _known.Remove(node);
     }
 
     /// <summary>Finds the node to wait for without a listing. Returns false if a listing is needed.</summary>
@@ -71,33 +60,21 @@ internal sealed class QueueCache : IDisposable
         blocker = null;
         lock (_lock)
         {
-            if (_known.Count <= ShortQueue || _hasSortKeyReaders || mine.Kind == LockRules.Upgrading) return false;
-            var at = _known.BinarySearch(mine, WaitNode.BySequence);
-            var isUpgradePossible = false;
-            for (var i = (at < 0 ? ~at : at) - 1; i >= 0; i--)
-            {
-                if (LockRules.Blocks(_known[i].Kind, mine.Kind))
-                {
-                    blocker = _known[i];
-                    return true;
-                }
-                // An upgrade overtakes readers with a later node, which only a new listing shows.
-                isUpgradePossible |= _known[i].Kind == LockRules.Upgradeable;
-            }
-            return !isUpgradePossible && _listed?.Has(mine) == true;
+            if (_known.Count <= ShortQueue || _listed?.HasSortKeyReaders == true || mine.Kind == LockRules.Upgrading)
+                return false;
+            blocker = _known.BlockerOf(mine);
+            // An upgrade overtakes readers with a later node, which only a new listing shows.
+            return blocker is not null
+                || (_known.CountBefore(LockRules.Upgradeable, mine) == 0 && _listed?.Has(mine) == true);
         }
     }
 
-    /// <summary>Removes the earlier nodes that are gone. Returns false without doing so if a listing is cheaper.</summary>
+    /// <summary>Removes a node's blockers that are gone. Returns false without doing so if a listing is cheaper.</summary>
     public async Task<bool> TryPruneAsync(WaitNode mine, CancellationToken cancellationToken)
     {
-        List<WaitNode> earlier;
-        lock (_lock)
-        {
-            var count = IndexOf(mine);
-            if (count < 0 || count > _known.Count / NamesPerProbe) return false;
-            earlier = _known[..count];
-        }
+        List<WaitNode>? earlier;
+        lock (_lock) earlier = _known.Has(mine) ? _known.BlockersOf(mine, _known.Count / NamesPerProbe) : null;
+        if (earlier is null) return false;
         var replies = await Task.WhenAll(earlier.Select(
             node => _zab.Unordered.CallAsync(new Exists(Paths.Child(_path, node.Name)), cancellationToken)))
                 .ConfigureAwait(false);
@@ -124,9 +101,6 @@ internal sealed class QueueCache : IDisposable
         lock (caches)
             if (--_users == 0) caches.Remove(_path);
     }
-
-    private int IndexOf(WaitNode node) =>
-        _known.BinarySearch(node, WaitNode.BySequence) is >= 0 and var at && _known[at] == node ? at : -1;
 
     private Task<(Reply Reply, QueueListing? State)> NextListingAsync()
     {
@@ -164,8 +138,7 @@ internal sealed class QueueCache : IDisposable
         lock (_lock)
         {
             _listed = state;
-            _known = [.. state.Line];
-            _hasSortKeyReaders = state.Line.Exists(static node => node.ReadsSortKeys);
+            _known = new(state.Line);
         }
         return state;
     }

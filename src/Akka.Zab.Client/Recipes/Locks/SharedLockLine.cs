@@ -52,8 +52,8 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
     /// <returns>True if there was one.</returns>
     public async Task<bool> RequestReleaseAsync(CancellationToken cancellation)
     {
-        var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
-        var through = line.Where(node => LockRules.SharedOrExclusive(line, node) is null);
+        var listing = new QueueListing(await _line.ReadAsync(cancellation).ConfigureAwait(false), default);
+        var through = listing.Line.Where(node => listing.BlockerOf(node) is null);
         return await ReleaseRequest.WriteAsync(zab, _line, through, cancellation).ConfigureAwait(false);
     }
 
@@ -67,7 +67,7 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
             // In a long queue, no upgradeable node is before a turn without a listing, so no upgrade can overtake it.
             if (turn.Listing is not { } listing) return new(turn.Token);
             var grant = await (basis is null
-                ? GrantListedAsync(turn, listing.Line, deadline.Token)
+                ? GrantListedAsync(turn, listing, deadline.Token)
                 : GrantUpgradeAsync(turn, basis, deadline.Token)).ConfigureAwait(false);
             if (grant.Token is not null || grant.MustRequeue) return grant;
             if (grant.Upgrade is { } upgrade
@@ -79,11 +79,11 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
         return default;
     }
 
-    private async Task<Grant> GrantListedAsync(Turn turn, List<WaitNode> line, CancellationToken cancellationToken)
+    private async Task<Grant> GrantListedAsync(Turn turn, QueueListing listing, CancellationToken cancellationToken)
     {
-        if (line.Find(static node => node.Kind == LockRules.Upgrading) is not { } upgrade) return new(turn.Token);
+        if (listing.FirstUpgrade is not { } upgrade) return new(turn.Token);
         // The lock's znode is read first, so that a grant in between shows its mark and costs no place.
-        var queue = LockRules.MayBeOvertaken(line, turn.WaitNode)
+        var queue = LockRules.MayBeOvertaken(listing.Line, turn.WaitNode)
             ? await ReadQueueAsync(cancellationToken).ConfigureAwait(false)
             : null;
         if (await ReadAsync(upgrade, cancellationToken).ConfigureAwait(false) is not { } node) return default;

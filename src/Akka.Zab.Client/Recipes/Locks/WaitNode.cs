@@ -17,8 +17,8 @@ internal sealed record WaitNode(string Name, string Kind, int Sequence)
     private static readonly SearchValues<char> Hex = SearchValues.Create("0123456789abcdef");
 
     /// <summary>Orders by sequence number. The counter may have overflowed between two nodes, so their difference decides.</summary>
-    public static IComparer<WaitNode> BySequence { get; } =
-        Comparer<WaitNode>.Create(static (a, b) => unchecked(a.Sequence - b.Sequence));
+    public static IComparer<WaitNode> BySequence { get; } = Comparer<WaitNode>.Create(static (a, b) =>
+        a.Sequence == b.Sequence ? string.CompareOrdinal(a.Name, b.Name) : unchecked(a.Sequence - b.Sequence));
 
     /// <summary>The unique id in the name of one of our nodes.</summary>
     public string Id => Name.Substring(Kind.Length + 1, IdLength);

@@ -178,10 +178,9 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             {
                 listing ??= await _caller.WaitForAsync(cache.ListAsync(deadline.Token), path).ConfigureAwait(false);
                 if (!listing.Has(mine)) throw Deleted(mine);
-                blocker = LockRules.SharedOrExclusive(listing.Line, mine);
+                blocker = listing.BlockerOf(mine);
                 if (blocker is not null && wasExpired) return (Outcome.TimedOut, null, default);
-                if (hasMarker && !NodeTags.IsSortedRight(listing.Line, mine, sortKey))
-                    return (Outcome.SortedWrong, listing, default);
+                if (hasMarker && !listing.IsSortedRight(mine, sortKey)) return (Outcome.SortedWrong, listing, default);
             }
             if (blocker is null)
             {
@@ -255,7 +254,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         try
         {
             var listing = await cache.ListAsync(CancellationToken.None).ConfigureAwait(false);
-            return listing.Line.Find(node => node.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
+            return listing.Line.FirstOrDefault(node => node.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
                 && await _zab.Unordered.ExistsAsync(PathOf(mine)).ConfigureAwait(false) is { } stat
                 ? new Turn(mine, stat.CreatedZxid)
                 : null;
