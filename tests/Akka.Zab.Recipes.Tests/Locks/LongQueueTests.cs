@@ -50,6 +50,48 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
         Assert.InRange(relay.BytesReceived / Waiters, 1, MostBytesPerWaiter);
     }
 
+    [Theory, MemberData(nameof(OverTheWire))]
+    public async Task Each_reader_costs_the_same_however_many_already_hold(Via via)
+    {
+        await Client(via);
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(via)));
+        await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options);
+
+        await ReadAsync(zab, 2 * Waiters);
+
+        Assert.InRange(relay.BytesReceived / (2 * Waiters), 1, MostBytesPerWaiter);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_reader_behind_many_that_hold_waits_for_a_writer(bool isOfSameClient)
+    {
+        var zab = await Client(Via.Wire);
+        var holds = await ReadAsync(zab, 50);
+        var writer = new ZabSharedLock(isOfSameClient ? zab : await Client(Via.Wire), "/l")
+            .AcquireExclusiveAsync(Patient);
+        await Children(zab, "/l", 51);
+
+        Assert.Null(await new ZabSharedLock(zab, "/l").TryAcquireSharedAsync(TimeSpan.Zero, Patient));
+
+        foreach (var hold in holds[1..]) await hold.DisposeAsync();
+        Assert.False(writer.IsCompleted);
+        await holds[0].DisposeAsync();
+        await (await writer).DisposeAsync();
+        Assert.Empty(zab.Session.Shared<Dictionary<string, QueueCache>>());
+    }
+
+    [Fact]
+    public async Task A_reader_waits_for_a_writer_in_a_recreated_queue_whose_numbers_repeat()
+    {
+        var (zab, other) = (await Client(Via.Wire), await Client(Via.Wire));
+        var holds = await ReadAsync(zab, 50);
+        await other.MultiAsync([.. holds.Select(static hold => new Delete(hold.Path)), new Delete("/l")]);
+        await using var writer = await new ZabSharedLock(other, "/l").AcquireExclusiveAsync(Patient);
+
+        Assert.Null(await new ZabSharedLock(zab, "/l").TryAcquireSharedAsync(TimeSpan.Zero, Patient));
+    }
+
     [Fact]
     public async Task Cancelled_waiters_admit_no_one_and_a_deleted_node_gets_no_lock()
     {
@@ -93,5 +135,13 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles)
 
         await reading.DisposeAsync();
         Assert.All(await Task.WhenAll(readers), hold => Assert.True(hold.FencingToken > writing.FencingToken));
+    }
+
+    /// <summary>Acquires the shared lock several times, each after the previous one was granted.</summary>
+    private async Task<List<Hold>> ReadAsync(ZabClient zab, int readers)
+    {
+        var holds = new List<Hold>();
+        while (holds.Count < readers) holds.Add(await new ZabSharedLock(zab, "/l").AcquireSharedAsync(Patient));
+        return holds;
     }
 }

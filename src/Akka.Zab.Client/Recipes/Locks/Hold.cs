@@ -90,6 +90,9 @@ public class Hold : IAsyncDisposable
     /// <summary>The client of the session to which the hold belongs.</summary>
     internal ZabClient Client => _zab;
 
+    /// <summary>The <see cref="QueueCache"/> that this hold keeps until its disposal; null for none.</summary>
+    internal IDisposable? Cache { private get; init; }
+
     /// <summary>
     /// Releases the hold. While disconnected, waits for at most the session timeout, unless
     /// <see cref="ZabClientOptions.ExpireSessionLocally"/> is off. The znode is then deleted after the reconnect, or
@@ -106,6 +109,7 @@ public class Hold : IAsyncDisposable
         using var basis = _basis;
         _failedCall.Unregister();
         _held.Dispose();
+        Cache?.Dispose();
         _measured?.Ended(isLoss: false);
         await _zab.Session.Outage.FinishAsync(_release.Value).ConfigureAwait(false);
         GC.SuppressFinalize(this);

@@ -37,7 +37,7 @@ internal static class LockRules
         return true;
     }
 
-    /// <summary>Returns the last reader that reads, or an earlier upgrade; null if the upgrade's turn has come.</summary>
+    /// <summary>Returns the last reader that reads, or an earlier upgrade; null if there is neither.</summary>
     /// <remarks>
     /// Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers
     /// take an upgradeable reader for a writer.

@@ -6,12 +6,13 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 /// <remarks>
 /// No node can be created before an existing one. So a listing that contains a node also contains all that it will ever wait
-/// for, and a node leaves the cache only when a server has shown it to be gone.
+/// for, and a node leaves the cache only when a server has shown it to be gone. Own nodes whose numbers follow a
+/// listing without a gap leave no room for an unknown one, so readers among them need no new listing.
 /// </remarks>
 internal sealed class QueueCache : IDisposable
 {
     // Listing a queue this short costs no more than probing its nodes.
-    private const int ShortQueue = 32;
+    public const int ShortQueue = 32;
 
     // A probe costs about as much as this many names in a listing.
     private const int NamesPerProbe = 8;
@@ -23,6 +24,7 @@ internal sealed class QueueCache : IDisposable
     private NodesByKind _known = new([]);
     private QueueListing? _listed;
     private TaskCompletionSource<(Reply Reply, QueueListing? State)>? _nextListing;
+    private int? _firstUnknown;
     private bool _isListing;
     private int _users;
 
@@ -41,9 +43,15 @@ internal sealed class QueueCache : IDisposable
     }
 
     /// <summary>Records a node that this client has created, for later waiters to wait for.</summary>
-    public void Add(WaitNode node)
+    public void Add(Turn created)
     {
-        lock (_lock) _known.Add(node);
+        lock (_lock)
+        {
+            _known.Add(created.WaitNode);
+            // An older node may belong to a deleted parent.
+            if (created.WaitNode.Sequence == _firstUnknown && created.Zxid > _listed!.Stat.ChildrenZxid)
+                _firstUnknown = unchecked(_firstUnknown + 1);
+        }
     }
 
     /// <summary>Records that a node is gone.</summary>
@@ -55,21 +63,28 @@ internal sealed class QueueCache : IDisposable
     /// <summary>Finds the node to wait for without a listing. Returns false if a listing is needed.</summary>
     /// <param name="mine">The waiter's node.</param>
     /// <param name="blocker">An earlier node, which may be gone by now; null if there is certainly none to wait for.</param>
-    public bool TryFindBlocker(WaitNode mine, out WaitNode? blocker)
+    /// <param name="queueZxid">
+    /// The zxid that created the listed parent. A reader's turn holds only there, because another repeats the numbers.
+    /// </param>
+    public bool TryFindBlocker(WaitNode mine, out WaitNode? blocker, out long? queueZxid)
     {
-        blocker = null;
         lock (_lock)
         {
-            if (_known.Count <= ShortQueue || _listed?.HasSortKeyReaders == true || mine.Kind == LockRules.Upgrading)
+            (blocker, queueZxid) = (null, _listed?.Stat.CreatedZxid);
+            var (count, isReader) = (_known.Count, mine.Kind == LockRules.Shared);
+            if (count <= ShortQueue || _listed?.HasSortKeyReaders == true || mine.Kind == LockRules.Upgrading)
                 return false;
+            // Only a listing drops the readers that have left. One at each doubling keeps the total cost linear.
+            if (isReader && count > 2 * (_listed?.Line.Count ?? 0)) return false;
             blocker = _known.BlockerOf(mine);
+            if (blocker is not null) return true;
             // An upgrade overtakes readers with a later node, which only a new listing shows.
-            return blocker is not null
-                || (_known.CountBefore(LockRules.Upgradeable, mine) == 0 && _listed?.Has(mine) == true);
+            return _known.CountBefore(LockRules.Upgradeable, mine) == 0
+                && (_listed?.Has(mine) == true || (isReader && unchecked(_firstUnknown - mine.Sequence) > 0));
         }
     }
 
-    /// <summary>Removes a node's blockers that are gone. Returns false without doing so if a listing is cheaper.</summary>
+    /// <summary>Removes a node's blockers that are gone. Returns false instead if a listing is cheaper.</summary>
     public async Task<bool> TryPruneAsync(WaitNode mine, CancellationToken cancellationToken)
     {
         List<WaitNode>? earlier;
@@ -139,6 +154,7 @@ internal sealed class QueueCache : IDisposable
         {
             _listed = state;
             _known = new(state.Line);
+            _firstUnknown = state.Line is [.., var last] ? unchecked(last.Sequence + 1) : null;
         }
         return state;
     }

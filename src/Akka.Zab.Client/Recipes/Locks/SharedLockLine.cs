@@ -26,8 +26,8 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
     /// <param name="kind">The kind of the node.</param>
     /// <param name="basis">For an upgrade, the path of its upgradeable node; otherwise null.</param>
     /// <param name="deadline">Ends the wait.</param>
-    /// <returns>The path of the node and the fencing token; null if others are still ahead after the timeout.</returns>
-    public async Task<(string Path, long Token)?> TakeAsync(string kind, string? basis, Deadline deadline)
+    /// <returns>Null if others are still ahead after the timeout.</returns>
+    public async Task<Taken?> TakeAsync(string kind, string? basis, Deadline deadline)
     {
         while (await _line.AcquireAsync(kind, NodeTags.MarkerOf(kind), [], deadline).ConfigureAwait(false) is { } turn)
         {
@@ -41,7 +41,8 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
                 zab.Session.CleanUp(_line.LeaveAsync(turn.WaitNode));
                 throw;
             }
-            if (grant.Token is { } token) return (_line.PathOf(turn.WaitNode), token);
+            if (grant.Token is { } token)
+                return new(_line.PathOf(turn.WaitNode), token, kind == LockRules.Shared ? _line.KeepCache(turn) : null);
             await deadline.FinishAsync(_line.LeaveAsync(turn.WaitNode)).ConfigureAwait(false);
             if (!grant.MustRequeue) break;
         }
@@ -148,6 +149,12 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
 
     private Task<DataReply?> ReadAsync(WaitNode node, CancellationToken cancellationToken) =>
         zab.TryReadAsync<DataReply>(new GetData(_line.PathOf(node)), cancellationToken);
+
+    /// <summary>A granted node.</summary>
+    /// <param name="Path">Its path.</param>
+    /// <param name="Token">The fencing token.</param>
+    /// <param name="Cache">What a reader keeps for the client's next readers while it holds.</param>
+    internal sealed record Taken(string Path, long Token, IDisposable? Cache);
 
     /// <summary>The outcome of a turn. The default means that the queue must be read again.</summary>
     /// <param name="Token">The fencing token, if the lock is granted.</param>

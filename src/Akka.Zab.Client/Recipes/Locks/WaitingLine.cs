@@ -77,7 +77,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             while (true)
             {
                 var (outcome, listing, queue) = await WaitAsync(
-                    cache, mine.WaitNode, marker is not null, sortKey, deadline, early).ConfigureAwait(false);
+                    cache, mine, marker is not null, sortKey, deadline, early).ConfigureAwait(false);
                 if (outcome == Outcome.Turn) return mine with { Listing = listing, Queue = queue };
                 var replaced = mine.WaitNode;
                 if (outcome == Outcome.SortedWrong)
@@ -101,7 +101,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     public async Task<Turn?> WaitAsync(Turn mine, Deadline deadline)
     {
         using var cache = QueueCache.Open(_zab, path, _parse);
-        var (outcome, listing, queue) = await WaitAsync(cache, mine.WaitNode, hasMarker: false, null, deadline)
+        var (outcome, listing, queue) = await WaitAsync(cache, mine, hasMarker: false, null, deadline)
             .ConfigureAwait(false);
         return outcome == Outcome.Turn ? mine with { Listing = listing, Queue = queue } : null;
     }
@@ -120,6 +120,10 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             _caller, path, () => CreateAsync(stem, data.Length == 0 ? _zab.Signature : data, early),
             turn => ZnodeOf(turn.WaitNode), hasUniqueName: true, cancellation).ConfigureAwait(false);
     }
+
+    /// <summary>Keeps a long queue's cache for later waiters, until the result is disposed.</summary>
+    public IDisposable? KeepCache(Turn turn) =>
+        turn.Queue.ChildCount > QueueCache.ShortQueue ? QueueCache.Open(_zab, path, _parse) : null;
 
     /// <summary>Deletes a node.</summary>
     public Task LeaveAsync(WaitNode node) => ZnodeOf(node).DeleteAsync();
@@ -165,16 +169,18 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     }
 
     private async Task<(Outcome, QueueListing?, Stat)> WaitAsync(
-        QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline, EarlyListing? early = null)
+        QueueCache cache, Turn created, bool hasMarker, int? sortKey, Deadline deadline, EarlyListing? early = null)
     {
+        var mine = created.WaitNode;
         var listing = early is null
             ? null
             : await _caller.WaitForAsync(early.TakeAsync(mine), path).ConfigureAwait(false);
-        cache.Add(mine);
+        cache.Add(created);
         for (var mustList = false; ;)
         {
             var wasExpired = listing is null ? deadline.IsExpired : early!.WasExpired;
-            if (listing is not null || mustList || !cache.TryFindBlocker(mine, out var blocker))
+            long? queueZxid = null;
+            if (listing is not null || mustList || !cache.TryFindBlocker(mine, out var blocker, out queueZxid))
             {
                 listing ??= await _caller.WaitForAsync(cache.ListAsync(deadline.Token), path).ConfigureAwait(false);
                 if (!listing.Has(mine)) throw Deleted(mine);
@@ -185,6 +191,8 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             if (blocker is null)
             {
                 var queue = listing?.Stat ?? await ConfirmAsync(mine, deadline.Token).ConfigureAwait(false);
+                mustList = listing is null && mine.Kind == LockRules.Shared && queue.CreatedZxid != queueZxid;
+                if (mustList) continue;
                 await Hold.EnsureAliveAsync(_caller, deadline.Token).ConfigureAwait(false);
                 return (Outcome.Turn, listing, queue);
             }

@@ -126,7 +126,7 @@ public sealed class ZabSharedLock
         TimeSpan timeout, CancellationToken cancellationToken = default) =>
         TryAcquireAsync(
             "lock.upgradeable", LockRules.Upgradeable,
-            (zab, node, token) => new UpgradeableHold(zab, new SharedLockLine(zab, _path), node, token), timeout,
+            (zab, taken) => new UpgradeableHold(zab, new SharedLockLine(zab, _path), taken.Path, taken.Token), timeout,
             cancellationToken);
 
     /// <summary>
@@ -144,10 +144,11 @@ public sealed class ZabSharedLock
         await new SharedLockLine(await _source.GetAsync(cancellation).ConfigureAwait(false), _path)
             .RequestReleaseAsync(cancellation).ConfigureAwait(false);
 
-    private static Hold NewHold(ZabClient zab, string node, long token) => new(zab, node, token);
+    private static Hold NewHold(ZabClient zab, SharedLockLine.Taken taken) =>
+        new(zab, taken.Path, taken.Token) { Cache = taken.Cache };
 
     private Task<T?> TryAcquireAsync<T>(
-        string recipe, string kind, Func<ZabClient, string, long, T> newHold, TimeSpan timeout,
+        string recipe, string kind, Func<ZabClient, SharedLockLine.Taken, T> newHold, TimeSpan timeout,
         CancellationToken cancellation) where T : Hold
     {
         return _source.AcquireAsync(_path, timeout, _time, AttemptAsync, cancellation);
@@ -160,7 +161,7 @@ public sealed class ZabSharedLock
         async Task<T?> TakeAsync(ZabClient zab, Deadline deadline)
         {
             var taken = await new SharedLockLine(zab, _path).TakeAsync(kind, null, deadline).ConfigureAwait(false);
-            return taken is var (node, token) ? newHold(zab, node, token) : null;
+            return taken is null ? null : newHold(zab, taken);
         }
     }
 }
@@ -200,17 +201,17 @@ public sealed class UpgradeableHold : Hold
     private async Task<Hold> TakeAsync(CancellationToken cancellation)
     {
         if (!IsHeld) throw NotHeld();
-        (string Node, long Token) taken;
+        SharedLockLine.Taken taken;
         try
         {
             var deadline = new Deadline(cancellation);
-            taken = (await _line.TakeAsync(LockRules.Upgrading, Path, deadline).ConfigureAwait(false))!.Value;
+            taken = (await _line.TakeAsync(LockRules.Upgrading, Path, deadline).ConfigureAwait(false))!;
         }
         catch (ZabMultiException e) when (e.Error == ZabError.NoNode && !IsHeld)
         {
             throw NotHeld(e);
         }
-        var writing = new Hold(_zab, taken.Node, taken.Token, basis: Path);
+        var writing = new Hold(_zab, taken.Path, taken.Token, basis: Path);
         _writing = writing;
         if (IsHeld) return writing;
         await writing.DisposeAsync().ConfigureAwait(false);
