@@ -54,8 +54,8 @@ internal sealed class PairCertificates : IDisposable
     public const string Dave = "CN=dave,O=Example";
     public const string Password = Testing.Authority.Password;
 
-    readonly Authority _authority = new(usesRsa: true);
-    readonly X509Certificate2[] _clients;
+    private readonly Authority _authority = new(usesRsa: true);
+    private readonly X509Certificate2[] _clients;
 
     public PairCertificates()
     {

@@ -73,5 +73,24 @@ public sealed class SolutionBuildTests : IDisposable
         Assert.Equal(steps.Split(' '), await File.ReadAllLinesAsync(Path.Combine(_clone.Folder, "steps")));
     }
 
+    [Fact]
+    public async Task The_crowds_and_the_browser_are_tested_last_even_after_a_failure()
+    {
+        string[] names = ["Akka.Zab.Console.Tests", "Akka.Zab.Admin.Tests", "Other"];
+        var projects = string.Concat(names.Select(static name => $"<Project Path='{name}.csproj' />"));
+        _clone.Write("a.slnx", $"<Solution>{projects}</Solution>");
+        foreach (var name in names)
+        {
+            _clone.Write($"{name}.csproj", $"""
+                <Project><Target Name="VSTest"><Exec Command="echo {name} >>steps; false" /></Target></Project>
+                """);
+        }
+
+        var run = await InClone($"dotnet test a.slnx --no-build -m:2 -nodeReuse:false {Options}").RunAsync();
+
+        Assert.True(run.ExitCode == 1, run.Output);
+        Assert.Equal(names.Reverse(), await File.ReadAllLinesAsync(Path.Combine(_clone.Folder, "steps")));
+    }
+
     private Command InClone(string line) => new(line.Trim().Split(' ')) { Folder = _clone.Folder };
 }
