@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
@@ -22,6 +24,7 @@ public sealed class StoppedServerTests : IDisposable
     private const string Observer = $$"""members = [{ {{First}}, role = observer }, { {{Second}} }]""";
     private const string Alone = $$"""reconfig = on, members = [{ {{First}} }]""";
     private const string Joins = "reconfig = on, join = [\"akka.tcp://zab@127.0.0.1:2552\"]";
+    private const int LaterEpoch = int.MaxValue;
 
     private readonly TestFolder _folder = new();
     private readonly ZnodeTree _tree;
@@ -257,6 +260,56 @@ public sealed class StoppedServerTests : IDisposable
         Assert.Equal(error is null ? 0 : ExitCode.Refused, exitCode);
     }
 
+    [Fact]
+    public async Task Check_fails_for_a_migration_until_it_is_cut_over()
+    {
+        await StoreAsync();
+        var marker = new MigrationMarker(Data);
+        marker.Begin();
+
+        await AssertCheckAsync(Both, "has not been cut over");
+        marker.Complete();
+        await AssertCheckAsync(Both, null);
+    }
+
+    [Fact]
+    public async Task Check_fails_for_a_restore_that_was_interrupted_and_not_for_one_that_runs()
+    {
+        using (var folder = DataFolder.Open(Data))
+        {
+            RestoreMarker.Create(folder);
+            await AssertCheckAsync(Both, null);
+        }
+
+        await AssertCheckAsync(Both, "did not finish");
+    }
+
+    [Theory]
+    [InlineData("", false, LaterEpoch, "is empty, but this server's backups reach")]
+    [InlineData("", true, LaterEpoch, "ends at 0x100000001, but this server's backups reach")]
+    [InlineData(Alone, true, LaterEpoch, "set akka.zab.join")]
+    [InlineData(Alone, false, LaterEpoch, null), InlineData(Both, true, LaterEpoch, null)]
+    [InlineData(Alone, true, 1, null)]
+    public async Task Check_fails_for_a_journal_before_its_backups_unless_the_server_can_catch_up(
+        string settings, bool hasData, int epoch, string? error)
+    {
+        Directory.CreateDirectory(Data);
+        if (hasData) await StoreAsync();
+
+        await AssertCheckAsync(WriteScheduledBackup(settings, epoch), error);
+    }
+
+    [Fact]
+    public async Task Check_gives_the_refusal_of_a_server_whose_folder_was_emptied()
+    {
+        var settings = WriteScheduledBackup("", epoch: 1);
+        using var system = ActorSystem.Create("zab", Plan(settings).Config);
+        var refusal = await Zab.Get(system).WhenStopped.WaitAsync(Hang.Limit);
+        await system.Terminate();
+
+        await AssertCheckAsync(settings, refusal ?? "a refusal");
+    }
+
     [Theory]
     [InlineData(1, "auto", false), InlineData(3, "auto", true), InlineData(3, "0", false)]
     public async Task Check_warns_of_an_added_server_without_join_and_data(int id, string wait, bool warns)
@@ -369,6 +422,32 @@ public sealed class StoppedServerTests : IDisposable
         var result = await InProcessCommand.RunAsync(Line(command, settings));
         Assert.True(result.Errors.Contains(reason, StringComparison.Ordinal), $"{result}");
         Assert.Equal(exitCode, result.ExitCode);
+    }
+
+    /// <summary>Writes backups that end at an epoch's first zxid, and adds their folder to the settings.</summary>
+    private string WriteScheduledBackup(string settings, int epoch)
+    {
+        settings += $"\nbackup.folder = \"{Path.Combine(_folder, "backups").Escaped()}\"";
+        var edit = _tree.Edit();
+        edit.ApplyUnanswered(new(new TxnHeader(Zxid.Of(epoch, 1), 0, 0, 0), new DeleteTxn("/a")));
+        using var backups = new ArchiveFolderWriter(Plan(settings).Settings.Backups!.Folder);
+        backups.StartRun(edit.Commit(), DateTimeOffset.UnixEpoch);
+        return settings;
+    }
+
+    /// <summary>Runs <c>zab check</c>, which must give this error or none, and write no file.</summary>
+    private async Task AssertCheckAsync(string settings, string? error)
+    {
+        var before = Files();
+
+        var (exitCode, _, errors) = await InProcessCommand.RunAsync("check", Configure(settings), "--data", Data);
+
+        Assert.Contains(error ?? "", errors);
+        Assert.Equal(error is null ? 0 : ExitCode.Refused, exitCode);
+        Assert.Equal(before, Files());
+
+        (string, DateTime)[] Files() =>
+            [.. Directory.GetFiles(Data).Order().Select(file => (file, File.GetLastWriteTimeUtc(file)))];
     }
 
     /// <summary>Writes the data of a server that has its vote, which each of the commands would change.</summary>

@@ -8,8 +8,9 @@ namespace Akka.Zab.Server.Cli;
 internal static class CheckCommand
 {
     private const string Details = """
-        Errors give exit code 1. One is a data folder that belongs to an ensemble, if the settings name no other voter.
-        Another is a container with too little memory, so run the command with the server's limit.
+        Errors give exit code 1. They include data that the server would refuse: an unfinished migration or restore,
+        a journal that ends before its backups, or an ensemble's data if the settings name no other voter.
+        A container with too little memory is an error too, so run the command with the server's limit.
         With reconfig = on, it also looks for published client addresses in the server's history or scheduled backups.
         """;
 
@@ -34,14 +35,11 @@ internal static class CheckCommand
 
     private static async Task<int> RunAsync(ServerOptions options)
     {
-        var check = CertificateCheck.AddTo(ServerCheck.Of(GivenSettings.Read(options)), DateTimeOffset.UtcNow);
-        if (ContainerMemory.Read().FindRefusal() is { } tooSmall)
-            check = check with { Problems = [.. check.Problems, tooSmall] };
+        var check = CertificateCheck.AddTo(
+            ServerCheck.Of(GivenSettings.Read(options), StartStage.Member), DateTimeOffset.UtcNow);
         if (check.Plan is { } plan)
         {
-            if (LoneDataCheck.FindRefusal(plan.Settings) is { } refusal)
-                check = check with { Problems = [.. check.Problems, refusal] };
-            if (LoneDataCheck.FindEndlessWait(plan.Settings) is { } wait)
+            if (StoredDataCheck.FindEndlessWait(plan.Settings) is { } wait)
                 check = check with { Warnings = [.. check.Warnings, wait] };
             Console.WriteLine(ServerSummary.Name(plan.Settings));
             foreach (var line in ServerSummary.Of(plan)) Console.WriteLine(line);

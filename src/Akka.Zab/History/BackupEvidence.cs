@@ -28,6 +28,14 @@ internal static class BackupEvidence
                 + "copy.";
     }
 
+    /// <summary>Explains why a server that knows no other must not start after that loss; null if it may.</summary>
+    /// <param name="mayBeContacted">As in <see cref="JournalStores.MayBeContacted"/>.</param>
+    public static string? FindRefusal(string loss, JournalState journal, bool mayBeContacted) =>
+        mayBeContacted && journal.LastZxid == 0
+            ? null
+            : $"{loss} Its settings name no server that can bring it up to date, so {Advice(journal)}"
+                + (mayBeContacted ? " If its ensemble has other servers, set akka.zab.join." : "");
+
     /// <summary>Says how to continue if no other server has the data.</summary>
     public static string Advice(JournalState journal) =>
         "put its latest data back, or restore the backups with 'zab restore'. "

@@ -26,7 +26,7 @@ internal static class DevResize
         if (!DataFolder.HasJournal(options.Folder(2))) return;
         var plan = ServerPlan.Read(new ServerOptions(
             Path.Combine(folder, ServerProcess.ConfigFile), folder, options.Sets, Log: null, UntilInputEnds: true));
-        if (LoneDataCheck.FindRefusal(plan.Settings) is null) return;
+        if (StoredDataCheck.FindLoneData(plan.Settings) is null) return;
         await StoppedServer.ChangeAsync(
             plan, static _ => { }, static (stored, _) => stored.BeginAsync(new Jump(SequenceNumbers: 0)));
         say("server 1 continues alone with its data, and all sessions end");

@@ -31,10 +31,11 @@ internal static class RestoreMarker
     /// <exception cref="DamagedDataException">The folder is marked.</exception>
     public static void Refuse(DataFolder folder)
     {
-        if (!IsIn(folder.Path))
-            return;
-        throw new DamagedDataException(
-            $"The data in {folder.Path} is incomplete: {Reason}. Empty the folder, and any other database in this "
-            + "server's settings. Then run 'zab restore' or 'zab migrate from-files' again.");
+        if (IsIn(folder.Path))
+            throw new DamagedDataException(Refusal(folder.Path));
     }
+
+    public static string Refusal(string folder) =>
+        $"The data in {folder} is incomplete: {Reason}. Empty the folder, and any other database in this "
+        + "server's settings. Then run 'zab restore' or 'zab migrate from-files' again.";
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.History;
 
@@ -15,6 +16,10 @@ internal static class StorageRepair
     /// <summary>True if the settings name another server that could bring this one up to date.</summary>
     public static bool CanCatchUp(ZabSettings settings) =>
         settings.Join.Count > 0 || settings.Members.Any(member => member.Id != settings.ServerId && !member.IsObserver);
+
+    /// <inheritdoc cref="JournalStores.MayBeContacted"/>
+    public static bool MayBeContacted(ZabSettings settings, Address own) =>
+        settings.Reconfigurable && settings.SingleServerWait > TimeSpan.Zero && own.HasGlobalScope;
 
     /// <summary>
     /// Verifies the files of a server that starts, and moves damaged ones aside. The mark keeps the reason, so that the
