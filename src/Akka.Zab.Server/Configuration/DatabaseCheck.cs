@@ -35,6 +35,11 @@ internal static class DatabaseCheck
         {
             return store.Problem($"The PostgreSQL database of {key} did not answer within {TimeoutSeconds} s.");
         }
+        catch (UnauthorizedAccessException)
+        {
+            // The data folder belongs to another user, so the owner of the rows cannot be compared with it.
+            return null;
+        }
         catch (ConfigurationException e) when (e.InnerException is not ArgumentException)
         {
             return Refusals.Problem(e);
