@@ -99,10 +99,8 @@ public sealed record Command(params IReadOnlyList<string> Line)
     {
         using var process = Start();
         process.StandardInput.Close();
-        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null);
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0) throw Failure(process.ExitCode, errors);
+        var (_, errors) = process.ReadAllText();
+        if (process.WaitForExitStatus().ExitCode is not 0 and var exitCode) throw Failure(exitCode, errors);
     }
 
     public override string ToString() => string.Join(' ', Line);
@@ -112,11 +110,10 @@ public sealed record Command(params IReadOnlyList<string> Line)
     private async Task<(int ExitCode, string Output, string Errors)> CaptureAsync(TimeSpan? timeout, string? input)
     {
         using var process = Start();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
+        var streams = process.ReadAllTextAsync();
         try
         {
-            await Task.WhenAll(WriteInputAsync(process, input), output, errors, process.WaitForExitAsync())
+            await Task.WhenAll(WriteInputAsync(process, input), streams, process.WaitForExitAsync())
                 .WaitAsync(timeout ?? Timeout.InfiniteTimeSpan);
         }
         catch (TimeoutException e)
@@ -124,7 +121,8 @@ public sealed record Command(params IReadOnlyList<string> Line)
             process.Kill(entireProcessTree: true);
             throw new TimeoutException($"'{this}' did not exit within {timeout}.", e);
         }
-        return (process.ExitCode, await output, await errors);
+        var (output, errors) = await streams;
+        return (process.ExitCode, output, errors);
     }
 
     private static async Task WriteInputAsync(Process process, string? input)

@@ -23,9 +23,7 @@ internal sealed class ServiceAccount(string name)
         try
         {
             var start = new ProcessStartInfo("/usr/bin/test", [execute ? "-x" : "-r", path]) { UserName = name };
-            using var test = Process.Start(start)!;
-            test.WaitForExit();
-            return test.ExitCode == 0;
+            return Process.Run(start).ExitCode == 0;
         }
         catch (Win32Exception)
         {
