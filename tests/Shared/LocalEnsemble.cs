@@ -32,6 +32,9 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     /// <summary>More of the transport's settings.</summary>
     public string Transport { get; init; } = "";
 
+    /// <summary>More settings of a server's actor system, by its id.</summary>
+    public Func<int, string> SystemSettings { get; init; } = static _ => "";
+
     /// <summary>Whether these settings have TLS.</summary>
     public bool Tls { get; init; }
 
@@ -67,6 +70,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
               akka.remote.retry-gate-closed-for = 100ms
               akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Ports[id - 1]}}, maximum-frame-size = {{Frame}} }
               akka.remote.dot-netty.tcp { {{Transport}} }
+              {{SystemSettings(id)}}
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
               akka.zab {
                 server-id = {{id}}, members = [{{members}}], tick-time = 200ms

@@ -10,6 +10,12 @@ internal interface IPeerDirectory
     /// <summary>The peer actor of a server of the ensemble, whether it runs or not.</summary>
     ICanTell Peer(int server);
 
+    /// <summary>The path for all messages of a new link. Its end is reported as <see cref="ServerUnreachable"/>.</summary>
+    /// <param name="server">The other server.</param>
+    /// <param name="peer">Its peer.</param>
+    /// <param name="self">This server's peer.</param>
+    IActorRef RouteTo(int server, IActorRef peer, IActorRef self) => peer;
+
     /// <summary>Members whose ids are not known, to ask who the others are; empty for a server that knows.</summary>
     IReadOnlyList<ICanTell> Seeds => [];
 

@@ -27,6 +27,9 @@ internal readonly record struct Payload(int Serializer, string Manifest, Proto B
 /// <param name="Sequence">The sequence number of a system message, which must be acknowledged; otherwise null.</param>
 internal readonly record struct Envelope(string Recipient, string? Sender, Payload Message, ulong? Sequence = null)
 {
+    /// <summary>The sequence number of a message that is not a system message.</summary>
+    public const ulong NoSequence = ulong.MaxValue;
+
     /// <summary>The message itself, or the one inside if it is sent through an actor selection.</summary>
     public Payload Content => Message.Serializer == SerializerId.Selection ? Payload.Read(Message.Body[1]) : Message;
 
@@ -39,12 +42,16 @@ internal readonly record struct Envelope(string Recipient, string? Sender, Paylo
         var sequence = envelope.Fixed(5);
         return new Envelope(
             envelope[1][1].Text, envelope.Has(4) ? envelope[4][1].Text : null, Payload.Read(envelope[2]),
-            sequence == ulong.MaxValue ? null : sequence);
+            sequence == NoSequence ? null : sequence);
     }
 
-    public Proto Write() => Proto.Field(1, Proto.Field(2, Proto.Of(
-        Proto.Field(1, Proto.Field(1, Recipient)), Proto.Field(2, Message.Write()),
-        Sender is null ? default : Proto.Field(4, Proto.Field(1, Sender)), Proto.FixedField(5, Sequence ?? ulong.MaxValue))));
+    /// <summary>Writes all fields of an envelope but its message.</summary>
+    public static Proto WriteEnds(string recipient, string? sender, ulong? sequence) => Proto.Of(
+        Proto.Field(1, Proto.Field(1, recipient)), sender is null ? default : Proto.Field(4, Proto.Field(1, sender)),
+        Proto.FixedField(5, sequence ?? NoSequence));
+
+    public Proto Write() => Proto.Field(
+        1, Proto.Field(2, Proto.Of(WriteEnds(Recipient, Sender, Sequence), Proto.Field(2, Message.Write()))));
 }
 
 /// <summary>The control frames of Akka.Remote.</summary>

@@ -41,6 +41,12 @@ internal readonly record struct Proto(ReadOnlyMemory<byte> Bytes)
         return Of(Encode((ulong)(field << 3) | Fixed64), new Proto(bytes));
     }
 
+    /// <summary>Writes the tag and the length of a field whose content follows. Returns the number of bytes.</summary>
+    public static int WriteHead(Span<byte> to, int field, int length) => Write(to, (field << 3) | Delimited, length);
+
+    /// <summary>Writes a field with a number that is not negative. Returns the number of bytes.</summary>
+    public static int WriteInt32(Span<byte> to, int field, int value) => Write(to, (field << 3) | VarInt, value);
+
     public bool Has(int field) => Single(field, Delimited) is not null;
 
     public int Int32(int field) => Single(field, VarInt) is { } bytes ? (int)Decode(bytes.Span, out _) : 0;
@@ -106,10 +112,23 @@ internal readonly record struct Proto(ReadOnlyMemory<byte> Bytes)
         throw new InvalidDataException("a number is truncated");
     }
 
+    private static int Write(Span<byte> to, int tag, int value)
+    {
+        var size = Encode(to, (ulong)tag);
+        return size + Encode(to[size..], (ulong)value);
+    }
+
     private static Proto Encode(ulong value)
     {
-        var bytes = new List<byte>();
-        for (; value > 0x7f; value >>= 7) bytes.Add((byte)(value | 0x80));
-        return new Proto((byte[])[.. bytes, (byte)value]);
+        var bytes = new byte[10];
+        return new Proto(bytes.AsMemory(0, Encode(bytes, value)));
+    }
+
+    private static int Encode(Span<byte> to, ulong value)
+    {
+        var size = 0;
+        for (; value > 0x7f; value >>= 7) to[size++] = (byte)(value | 0x80);
+        to[size] = (byte)value;
+        return size + 1;
     }
 }

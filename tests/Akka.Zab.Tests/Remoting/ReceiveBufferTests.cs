@@ -8,6 +8,7 @@ public sealed class ReceiveBufferTests
     private static readonly Frames Framing = new(16 << 20, BigEndian: false);
 
     private readonly ReceiveBuffer _buffer = new(Framing);
+    private Func<ReadOnlyMemory<byte>, bool>? _consume;
 
     [Theory]
     [InlineData(3)]
@@ -58,6 +59,40 @@ public sealed class ReceiveBufferTests
         Assert.InRange(_buffer.Free.Length, 1, start.Length);
     }
 
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(int.MaxValue)]
+    public void Consumed_frames_are_skipped_and_their_memory_is_reused_without_harm_to_the_others(int readSize)
+    {
+        int[] sizes = [300_000, 300_001, 7, 100_000, 200_001, 2_000_000, 400_000, 400_001, 500_001, 20_000, 21, 5];
+        var frames = sizes.Select(Frame).ToArray();
+        List<byte[]> consumed = [];
+        _consume = payload =>
+        {
+            if (payload.Length % 2 == 0) consumed.Add(payload.ToArray());
+            return payload.Length % 2 == 0;
+        };
+
+        var payloads = Receive([.. frames.SelectMany(frame => frame)], readSize);
+
+        var expected = frames.Select(frame => frame[Frames.Header..]).ToLookup(payload => payload.Length % 2);
+        Assert.Equal(expected[0], consumed);
+        Assert.Equal(expected[1], payloads.Select(payload => payload.ToByteArray()));
+    }
+
+    [Fact]
+    public void A_stream_of_large_consumed_frames_allocates_only_for_the_first()
+    {
+        var frame = Frame(300_000, seed: 1);
+        _consume = _ => true;
+        Receive(frame);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 10; i++) Receive(frame, readSize: 65_000);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 30_000);
+    }
+
     private static byte[] Frame(int size, int seed)
     {
         var frame = new byte[Frames.Header + size];
@@ -76,7 +111,7 @@ public sealed class ReceiveBufferTests
             bytes[..count].CopyTo(_buffer.Free.Span);
             bytes = bytes[count..];
             _buffer.Advance(count);
-            while (_buffer.Take() is { } payload) payloads.Add(payload);
+            while (_buffer.Take(_consume) is { } payload) payloads.Add(payload);
         }
         return payloads;
     }
