@@ -93,7 +93,7 @@ internal sealed class TailFile : IDisposable
             head.String(row.Manifest);
             head.String(row.Tags);
             head.PutUInt32(8, (uint)(head.Length - RecordHeaderBytes));
-            head.PutUInt32(4, Checksum.Crc32C(row.Message, Checksum.Crc32C(head.Written[RecordHeaderBytes..])));
+            head.PutUInt32(4, Checksum.Crc32C(head.Written[RecordHeaderBytes..], row.Message));
             head.PutUInt32(0, HeaderChecksum(head.Written, id));
             pieces[2 * i] = head.ToArray();
             pieces[(2 * i) + 1] = row.Message;
@@ -124,7 +124,7 @@ internal sealed class TailFile : IDisposable
 
         byte[] fields = new byte[fieldBytes], message = GC.AllocateUninitializedArray<byte>((int)messageBytes);
         if (!TryFill(fields) || !TryFill(message)
-            || Checksum.Crc32C(message, Checksum.Crc32C(fields)) != UInt32(header[4..]))
+            || Checksum.Crc32C(fields, message) != UInt32(header[4..]))
         {
             return false;
         }
@@ -168,7 +168,7 @@ internal sealed class TailFile : IDisposable
     {
         Span<byte> salt = stackalloc byte[8];
         BinaryPrimitives.WriteInt64LittleEndian(salt, id);
-        return Checksum.Crc32C(header[4..RecordHeaderBytes], Checksum.Crc32C(salt));
+        return Checksum.Crc32C(salt, header[4..RecordHeaderBytes]);
     }
 
     private bool IsRecordHeader(ReadOnlySpan<byte> bytes) => UInt32(bytes) == HeaderChecksum(bytes, _id);
