@@ -43,30 +43,29 @@ internal sealed class ClientConnection : IClientSink
     /// <param name="remote">The client's address and port.</param>
     /// <param name="registry">The actor that opens sessions.</param>
     /// <param name="limits">The limits of one connection.</param>
+    /// <param name="services">What all connections share.</param>
     /// <param name="words">Answers four-letter words.</param>
     /// <param name="onFault">Receives an internal error, after which the connection closes.</param>
-    /// <param name="budget">The request bytes that all connections share; null for no limit.</param>
     /// <param name="certificate">The subject of the client's certificate, if it presented one.</param>
     public ClientConnection(
         IDuplexPipe transport,
         string remote,
         IActorRef registry,
         ConnectionLimits limits,
+        PortServices services,
         AnswerWord words,
         Action<ClientConnection, Exception> onFault,
-        OutstandingBudget? budget = null,
         string? certificate = null)
     {
         (_input, Remote, _registry, _certificate) = (transport.Input, remote, registry, certificate);
-        budget ??= new OutstandingBudget(long.MaxValue);
         _state = new ConnectionState(OnClosed, fault => onFault(this, fault));
-        _handshake = new ConnectionHandshake(transport, limits, words, why => OnRefused?.Invoke(why));
-        _requests = new RequestReader(limits);
-        _largeRequests = new LargeRequestGate(_state, budget, limits.StallTimeout);
-        _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
-        _replies = new ReplyWriter(transport.Output, _state, _flow, limits, why => OnRefused?.Invoke(why));
+        _handshake = new ConnectionHandshake(transport, limits, services, words, why => OnRefused?.Invoke(why));
+        _requests = new RequestReader(limits, services);
+        _largeRequests = new LargeRequestGate(_state, services.Requests, limits.StallTimeout);
+        _flow = new FlowControl(limits, services, last => services.Slow?.Answered(last, SessionId, Remote));
+        _replies = new ReplyWriter(transport.Output, _state, _flow, limits, services, why => OnRefused?.Invoke(why));
         _direct = new DirectReader(_state, _requests, _flow, _replies, limits);
-        _lane = limits.RequestLane;
+        _lane = services.RequestLane;
     }
 
     /// <summary>The client's address and port.</summary>

@@ -21,12 +21,11 @@ internal sealed class ClientPort : IAsyncDisposable
 {
     readonly Task<IActorRef> _registry;
     readonly ConnectionLimits _limits;
+    readonly PortServices _services;
     readonly HashSet<FourLetterWord> _words;
     readonly TakeSnapshot _takeSnapshot;
-    readonly Func<string, string?, Viewer> _viewerOf;
     readonly ConnectionTable _connections;
     readonly ILoggingAdapter _log;
-    readonly OutstandingBudget _budget;
     readonly TraceMask _traceMask = new();
     readonly WordPacer _pacer = new();
     readonly Reserve _reserve;
@@ -34,19 +33,20 @@ internal sealed class ClientPort : IAsyncDisposable
     readonly List<ClientListener> _listeners = [];
     IPEndPoint? _plain;
 
-    ClientPort(PortSettings settings, Task<IActorRef> registry, TakeSnapshot takeSnapshot, ILoggingAdapter log)
+    ClientPort(
+        PortSettings settings, PortServices services, Task<IActorRef> registry, TakeSnapshot takeSnapshot,
+        ILoggingAdapter log)
     {
         _registry = registry;
         _takeSnapshot = takeSnapshot;
-        _viewerOf = settings.ViewerOf;
+        _services = services;
         _log = log;
         _limits = settings.Limits;
         _words = [.. settings.Words];
         _connections = new ConnectionTable(settings.MaxConnectionsPerAddress, settings.MaxConnections);
-        _budget = new OutstandingBudget(settings.MaxOutstandingBytes);
-        _reserve = settings.Reserve ?? Reserve.OfThisProcess();
+        _reserve = services.Reserve ?? Reserve.OfThisProcess();
         _refusals = new LimitedLog(log, TimeProvider.System);
-        _limits.Metrics.Watch(_connections, _limits.Refusals);
+        services.Metrics.Watch(_connections, services);
     }
 
     /// <summary>Where it listens without TLS; with TLS, if that is all there is; port 0 if neither port is open.</summary>
@@ -57,14 +57,16 @@ internal sealed class ClientPort : IAsyncDisposable
 
     /// <summary>Opens the port.</summary>
     /// <param name="settings">How.</param>
+    /// <param name="services">What its connections share.</param>
     /// <param name="registry">The actor that opens sessions; clients that come before it is there wait for it.</param>
     /// <param name="takeSnapshot">What the words tell of.</param>
     /// <param name="log">The log.</param>
     /// <exception cref="IOException">It cannot be opened; the message is one sentence.</exception>
     public static async Task<ClientPort> OpenAsync(
-        PortSettings settings, Task<IActorRef> registry, TakeSnapshot takeSnapshot, ILoggingAdapter log)
+        PortSettings settings, PortServices services, Task<IActorRef> registry, TakeSnapshot takeSnapshot,
+        ILoggingAdapter log)
     {
-        var port = new ClientPort(settings, registry, takeSnapshot, log);
+        var port = new ClientPort(settings, services, registry, takeSnapshot, log);
         try
         {
             if (settings.Plain) port._plain = await port.ListenAsync(settings.Host, settings.Port, null).ConfigureAwait(false);
@@ -188,9 +190,9 @@ internal sealed class ClientPort : IAsyncDisposable
     async Task ServeSecureAsync(ConnectionContext context, IPEndPoint remote, TlsOptions options)
     {
         var timeout = _limits.StallTimeout;
-        var handshake = _limits.Metrics.BeginHandshake();
+        var handshake = _services.Metrics.BeginHandshake();
         var tls = await TlsTransport.AcceptAsync(context, options, remote.Address.ToString(), timeout).ConfigureAwait(false);
-        _limits.Metrics.EndHandshake(handshake, timeout, isSecure: tls is not null);
+        _services.Metrics.EndHandshake(handshake, timeout, isSecure: tls is not null);
         if (tls is null) return;
         await using (tls.ConfigureAwait(false))
         {
@@ -201,11 +203,11 @@ internal sealed class ClientPort : IAsyncDisposable
 
     async Task ServeAsync(ConnectionContext context, IDuplexPipe transport, IPEndPoint remote, string? certificate)
     {
-        if (certificate is null) _limits.Metrics.ConnectedWithoutCertificate(remote.Address);
+        if (certificate is null) _services.Metrics.ConnectedWithoutCertificate(remote.Address);
         var registry = await _registry.ConfigureAwait(false);
         var connection = new ClientConnection(
-            transport, remote.ToString(), registry, _limits, command => Answer(command, _viewerOf(remote.ToString(), certificate)),
-            OnFault, _budget, certificate)
+            transport, remote.ToString(), registry, _limits, _services,
+            command => Answer(command, _services.ViewerOf(remote.ToString(), certificate)), OnFault, certificate)
         {
             IsSecure = transport is TlsTransport,
             OnRefused = why => _refusals.Warn(why, $"The client {remote} {why}.", $"{remote.Address}"),
@@ -254,8 +256,7 @@ internal sealed class ClientPort : IAsyncDisposable
     {
         var (connections, traffic) = _connections.Snapshot();
         var refused = new PortRefusals(
-            _connections.Refused, Volatile.Read(ref _limits.Refusals.LongRequests),
-            Volatile.Read(ref _limits.Refusals.LongReplies));
+            _connections.Refused, Volatile.Read(ref _services.LongRequests), Volatile.Read(ref _services.LongReplies));
         var server = await _takeSnapshot(word, connections, traffic, refused).ConfigureAwait(false);
         if (server is { AnswersWords: true })
         {

@@ -10,7 +10,7 @@ namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>Handles a connection's first message, which is either a four-letter word or a connect request.</summary>
 internal sealed class ConnectionHandshake(
-    IDuplexPipe transport, ConnectionLimits limits, AnswerWord words, Action<string> onRefused)
+    IDuplexPipe transport, ConnectionLimits limits, PortServices services, AnswerWord words, Action<string> onRefused)
 {
     private ConnectRequest? _request;
 
@@ -84,7 +84,7 @@ internal sealed class ConnectionHandshake(
     private async Task SendAsync(string answer)
     {
         using var dropped = new CancellationTokenSource();
-        var account = new OutputBudget.Account(limits.Outputs, () => Drop(dropped));
+        var account = new OutputBudget.Account(services.Outputs, () => Drop(dropped));
         if (answer.Length > limits.ReplyBuffer) account.Add([new ClientOutput(0, 0, new PathsReply([answer]))]);
         try
         {

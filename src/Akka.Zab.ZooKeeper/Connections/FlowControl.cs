@@ -8,9 +8,9 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// share. The caller holds the connection's lock.
 /// </summary>
 /// <param name="limits">The limits of one connection.</param>
-/// <param name="budget">The request bytes that all connections share.</param>
+/// <param name="services">The budgets and metrics that all connections share.</param>
 /// <param name="onBatchAnswered">Called with the last request of a batch when its reply is encoded.</param>
-internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget budget, Action<LastAnswer> onBatchAnswered)
+internal sealed class FlowControl(ConnectionLimits limits, PortServices services, Action<LastAnswer> onBatchAnswered)
 {
     private int _chargedBytes;
     private int _writeCredit;
@@ -18,7 +18,7 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     private Queue<(long Start, OutstandingBudget.Reservation Room)>? _largeWrites;
 
     /// <summary>The requests that have no reply yet.</summary>
-    public InFlightRequests InFlight { get; } = new(limits.Metrics);
+    public InFlightRequests InFlight { get; } = new(services.Metrics);
 
     /// <summary>The bytes of all output so far.</summary>
     public long SentBytes { get; private set; }
@@ -34,14 +34,14 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
         IsPaused = isOutputBlocked
             || InFlight.Requests >= limits.MaxRequests / divisor
             || InFlight.Bytes >= limits.MaxRequestBytes / divisor
-            || (budget.IsExhausted && InFlight.Requests > 0);
+            || (services.Requests.IsExhausted && InFlight.Requests > 0);
         return !IsPaused;
     }
 
     /// <summary>Asks for room for the large write that starts the next batch, until that batch is answered.</summary>
     public OutstandingBudget.Reservation ReserveWrite(int bytes)
     {
-        var room = limits.LargeWrites.Reserve(bytes, ref _writeCredit);
+        var room = services.LargeWrites.Reserve(bytes, ref _writeCredit);
         (_largeWrites ??= new()).Enqueue((_receivedBytes, room));
         return room;
     }
@@ -52,17 +52,17 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     public void Add(in BatchSummary batch, PendingShapes? shapes)
     {
         InFlight.Add(batch, shapes);
-        budget.Take(batch.Memory);
+        services.Requests.Take(batch.Memory);
         _chargedBytes += batch.Memory;
         _receivedBytes += batch.Memory;
-        limits.Metrics.BytesReceived.Add(batch.Bytes);
+        services.Metrics.BytesReceived.Add(batch.Bytes);
     }
 
     /// <summary>Records output that was encoded, and returns the bytes of fully answered batches to the budget.</summary>
     public void Answered(in EncodedOutput output)
     {
         SentBytes += output.Bytes;
-        limits.Metrics.Sent(output.Bytes, output.Replies);
+        services.Metrics.Sent(output.Bytes, output.Replies);
         var isBatchAnswered = InFlight.Answered(output, Stopwatch.GetTimestamp());
         ChargeAtMost(InFlight.Bytes);
         if (isBatchAnswered) onBatchAnswered(InFlight.Last);
@@ -88,7 +88,7 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     {
         ReleaseWritesBefore(_receivedBytes - bytes);
         if (_chargedBytes <= bytes) return;
-        budget.Return(_chargedBytes - bytes);
+        services.Requests.Return(_chargedBytes - bytes);
         _chargedBytes = bytes;
     }
 }

@@ -51,7 +51,7 @@ internal sealed class PortMetrics
     public Counter<long> BytesReceived { get; }
 
     /// <summary>Registers the gauges and counters that are read from the connection table.</summary>
-    public void Watch(ConnectionTable connections, Refusals refusals)
+    public void Watch(ConnectionTable connections, PortServices services)
     {
         if (ReferenceEquals(this, None)) return;
         _meter.CreateObservableGauge(
@@ -80,7 +80,7 @@ internal sealed class PortMetrics
             "connection_rejected", () => connections.Refused,
             description: "Connections refused at a limit on the client port.");
         _meter.CreateObservableCounter(
-            "large_requests_rejected", () => Volatile.Read(ref refusals.LongRequests),
+            "large_requests_rejected", () => Volatile.Read(ref services.LongRequests),
             description: "Requests refused for their size on the client port.");
         _meter.CreateObservableGauge(
             "last_client_response_size", () => _sizes.Last,

@@ -1,4 +1,3 @@
-using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -8,7 +7,6 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <param name="Port">0 takes a free one.</param>
 /// <param name="MaxConnectionsPerAddress">0 is no limit.</param>
 /// <param name="MaxConnections">In total; 0 is no limit.</param>
-/// <param name="MaxOutstandingBytes">Of requests under way on all connections together.</param>
 /// <param name="Words">The words that are answered.</param>
 /// <param name="Limits">For each connection.</param>
 internal sealed record PortSettings(
@@ -17,26 +15,18 @@ internal sealed record PortSettings(
     int MaxConnectionsPerAddress,
     IReadOnlyList<FourLetterWord> Words,
     ConnectionLimits Limits,
-    int MaxConnections = 0,
-    long MaxOutstandingBytes = 256 << 20)
+    int MaxConnections = 0)
 {
     /// <summary>Whether the port without TLS is opened.</summary>
     public bool Plain { get; init; } = true;
 
-    /// <summary>What clients may not use up; null for what this process needs.</summary>
-    public Reserve? Reserve { get; init; }
-
     /// <summary>The port with TLS; null if there is none.</summary>
     public (string Host, int Port, TlsOptions Options)? Tls { get; init; }
 
-    /// <summary>Identifies the sender of a four-letter word by its address and its certificate's subject.</summary>
-    public Func<string, string?, Viewer> ViewerOf { get; init; } = static (_, _) => Viewer.Anonymous;
-
     /// <summary>Of a member's settings.</summary>
     /// <param name="settings">The member's.</param>
-    /// <param name="outputs">The member's budget of waiting output.</param>
     /// <param name="tls">If there is a port with TLS.</param>
-    public static PortSettings Of(ZabSettings settings, OutputBudget outputs, TlsOptions? tls) => new(
+    public static PortSettings Of(ZabSettings settings, TlsOptions? tls) => new(
         settings.ClientHost,
         settings.ClientPort,
         settings.MaxConnectionsPerAddress,
@@ -46,11 +36,9 @@ internal sealed record PortSettings(
             MaxReply: settings.MaxReplyBytes,
             MaxRequests: settings.Sessions.MaxOutstandingRequests,
             MaxRequestBytes: Math.Max(8 << 20, settings.MaxRequestBytes))
-        { ReplyBuffer = settings.Memory.ReplyBuffer, Outputs = outputs },
-        settings.MaxConnections,
-        settings.MaxOutstandingBytes)
+        { ReplyBuffer = settings.Memory.ReplyBuffer },
+        settings.MaxConnections)
     {
-        ViewerOf = (remote, certificate) => Viewer.Of(settings.Sessions, remote, certificate),
         Plain = settings.ClientPortEnabled,
         Tls = tls is null ? null : (settings.TlsPort!.Host, settings.TlsPort.Port, tls),
     };

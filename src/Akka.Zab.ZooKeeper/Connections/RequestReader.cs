@@ -31,7 +31,7 @@ internal readonly record struct RequestBatch(
     NumberedRequest[] Requests, PendingShapes Shapes, BatchSummary Summary, int RestoredWatches);
 
 /// <summary>Decodes received bytes into batches of requests. Only the read loop uses it.</summary>
-internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
+internal sealed class RequestReader(ConnectionLimits limits, PortServices services) : IDisposable
 {
     private const int MaxBatch = 1024;
 
@@ -149,7 +149,7 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
                 return BatchEnd.BadFrame;
             case FrameReader.Found.TooLong:
                 _batch.Add(RequestDecoder.TooLong(frame, _shapes));
-                Interlocked.Increment(ref limits.Refusals.LongRequests);
+                Interlocked.Increment(ref services.LongRequests);
                 return null;
             default:
                 var request = RequestDecoder.Decode(frame, _shapes);

@@ -16,7 +16,7 @@ public sealed class PlainPortLogTests
     {
         var log = new Warnings();
         await using var port = await ClientPort.OpenAsync(
-            new PortSettings("127.0.0.1", 0, 0, [FourLetterWord.Ruok], new ConnectionLimits(), 0),
+            new PortSettings("127.0.0.1", 0, 0, [FourLetterWord.Ruok], new ConnectionLimits(), 0), new PortServices(),
             Task.FromResult<IActorRef>(ActorRefs.Nobody), (_, _, _, _) => Task.FromResult<ServerSnapshot?>(null), log);
         var address = new DnsEndPoint("127.0.0.1", port.Endpoint.Port);
 

@@ -129,8 +129,8 @@ public class ClientConnectionTests : ConnectionTestKit
     [InlineData(0x100000 * 10)]
     public async Task A_request_that_is_too_long_is_refused_in_its_turn_and_the_connection_goes_on(int length)
     {
-        var limits = new ConnectionLimits();
-        var (client, sink) = await ConnectedAsync(limits);
+        var services = new PortServices();
+        var (client, sink) = await ConnectedAsync(services: services);
         await client.SendAsync(
             [.. Get(1, "/a"), .. new Frame().Int(length).Int(2).Int(5).Bytes, .. new byte[length - 8], .. Get(3, "/c")]);
         var requests = new List<NumberedRequest>();
@@ -141,7 +141,7 @@ public class ClientConnectionTests : ConnectionTestKit
         Assert.Equal(Reply(1, 1, -101), await client.ReceiveAsync());
         Assert.Equal(Reply(2, 1, -5), await client.ReceiveAsync());
         Assert.Equal(Reply(3, 1, -101), await client.ReceiveAsync());
-        Assert.Equal(1, limits.Refusals.LongRequests);
+        Assert.Equal(1, services.LongRequests);
     }
 
     // A client with many watches has come back: it has no other way to have them again.
@@ -201,13 +201,13 @@ public class ClientConnectionTests : ConnectionTestKit
     [Fact]
     public async Task A_reply_that_is_too_long_is_an_error_and_the_connection_goes_on()
     {
-        var limits = new ConnectionLimits(MaxReply: 1000);
-        var (client, sink) = await ConnectedAsync(limits);
+        var services = new PortServices();
+        var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxReply: 1000), services: services);
         await client.SendAsync(Get(1, "/a"), Get(2, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>();
         sink.Deliver([new ClientOutput(1, 1, new DataReply(new byte[1000], default)), Missing(2)]);
         Assert.Equal(Reply(1, 1, -5), await client.ReceiveAsync());
         Assert.Equal(Reply(2, 1, -101), await client.ReceiveAsync());
-        Assert.Equal(1, limits.Refusals.LongReplies);
+        Assert.Equal(1, services.LongReplies);
     }
 }

@@ -32,8 +32,8 @@ public class ClientPortTests : ActorTest
         new PortSettings(
             host, port, maxPerAddress,
             [FourLetterWord.Ruok, FourLetterWord.Srvr, FourLetterWord.Gtmk, FourLetterWord.Stmk],
-            new ConnectionLimits(), max)
-        { Reserve = reserve },
+            new ConnectionLimits(), max),
+        new PortServices { Reserve = reserve },
         registry ?? Task.FromResult(_registry.Ref), (_, _, _, _) => Task.FromResult<ServerSnapshot?>(null), Logging.GetLogger(Sys, "port"));
 
     static async Task<TcpClient> DialAsync(ClientPort port)
@@ -230,6 +230,7 @@ public class ClientPortTests : ActorTest
         var limits = new ConnectionLimits(HandshakeTimeout: TimeSpan.FromSeconds(3));
         return ClientPort.OpenAsync(
             new PortSettings("127.0.0.1", 0, maxPerAddress, [FourLetterWord.Ruok], limits) { Tls = ("127.0.0.1", 0, tls) },
+            new PortServices(),
             Task.FromResult(_registry.Ref), (_, _, _, _) => Task.FromResult<ServerSnapshot?>(null), Logging.GetLogger(Sys, "port"));
     }
 

@@ -27,9 +27,9 @@ public sealed class ConnectionFaultTests : ConnectionTestKit
     public async Task A_fault_on_the_lane_does_not_affect_the_next_connection()
     {
         var lane = new SlowLane("manual", maxThreads: 0);
-        var limits = new ConnectionLimits { ReplyLane = lane };
-        var (faulty, faultySink) = await ConnectedAsync(limits);
-        var (other, otherSink) = await ConnectedAsync(limits);
+        var services = new PortServices { ReplyLane = lane };
+        var (faulty, faultySink) = await ConnectedAsync(services: services);
+        var (other, otherSink) = await ConnectedAsync(services: services);
         await faulty.SendAsync(Frame.Request(1, 2).String("/a").Int(-1).WithLength(), Get(2, "/a"));
         await other.SendAsync(Get(2, "/a"));
         for (var i = 0; i < 2; i++) await Session.ExpectMsgAsync<ClientRequests>();

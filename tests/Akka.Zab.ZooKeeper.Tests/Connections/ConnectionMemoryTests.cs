@@ -9,7 +9,7 @@ namespace Akka.Zab.ZooKeeper.Tests.Connections;
 public sealed class ConnectionMemoryTests : ConnectionTestKit
 {
     // Its output budget has 32 MiB.
-    private readonly ConnectionLimits _limits = new();
+    private readonly PortServices _services = new();
 
     [Theory]
     [InlineData(1, 20_000)]
@@ -37,7 +37,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
 
         foreach (var (client, _) in paused)
             for (var i = 0; i < 5000; i++) Assert.NotNull(await client.ReceiveAsync());
-        Assert.Equal(0, _limits.Outputs.Used);
+        Assert.Equal(0, _services.Outputs.Used);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
         for (var xid = 1; xid <= 100; xid++) sink.Deliver([new ClientOutput(xid, 1, paths)]);
 
         await client.Ended;
-        Assert.Equal(0, _limits.Outputs.Used);
+        Assert.Equal(0, _services.Outputs.Used);
     }
 
     [Fact]
@@ -60,11 +60,12 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
     {
         // The odd start splits a surrogate pair at the end of each chunk.
         var answer = $"a{string.Concat(Enumerable.Repeat("\U0001F600", 1000))}";
-        var limits = new ConnectionLimits(HandshakeTimeout: Hang.Limit * 2) { ReplyBuffer = 100, Outputs = new(6000) };
+        var limits = new ConnectionLimits(HandshakeTimeout: Hang.Limit * 2) { ReplyBuffer = 100 };
+        var services = new PortServices { Outputs = new(6000) };
         var clients = new List<TestClient>();
         while (clients.Count < 3)
         {
-            clients.Add(new TestClient(Registry.Ref, limits, _ => Task.FromResult(answer), serverBuffer: 64));
+            clients.Add(new TestClient(Registry.Ref, limits, _ => Task.FromResult(answer), serverBuffer: 64, services));
             await clients[^1].SendAsync("wchc"u8.ToArray());
         }
 
@@ -72,7 +73,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
 
         foreach (var client in clients.Where(client => client.Running != dropped))
             Assert.Equal(answer, Encoding.UTF8.GetString(await client.ReceiveAllAsync()));
-        Assert.Equal(0, limits.Outputs.Used);
+        Assert.Equal(0, services.Outputs.Used);
     }
 
     [Theory]
@@ -83,7 +84,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
     public async Task Requests_in_flight_count_the_objects_that_they_are_decoded_into(string kind, int atLeast)
     {
         var budget = new OutstandingBudget(long.MaxValue);
-        var (client, _) = await ConnectedAsync(budget: budget);
+        var (client, _) = await ConnectedAsync(services: new() { Requests = budget });
         byte[][] frames = kind switch
         {
             "small requests" => [.. Enumerable.Range(1, 1000).Select(xid => Get(xid, "/"))],
@@ -106,7 +107,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
     public async Task A_write_counts_the_logins_that_a_follower_forwards_with_it()
     {
         var budget = new OutstandingBudget(long.MaxValue);
-        var (client, sink) = await ConnectedAsync(budget: budget);
+        var (client, sink) = await ConnectedAsync(services: new() { Requests = budget });
         await client.SendAsync(Frame.Request(-4, 100).Int(0).String("digest").Buffer(new byte[10_000]).WithLength());
         await Session.ExpectMsgAsync<ClientRequests>();
         sink.Deliver([new ClientOutput(-4, 1, DoneReply.Instance)]);
@@ -124,7 +125,7 @@ public sealed class ConnectionMemoryTests : ConnectionTestKit
     private async Task<List<(TestClient Client, IClientSink Sink)>> StalledAsync(int count)
     {
         var stalled = new List<(TestClient, IClientSink)>();
-        while (stalled.Count < count) stalled.Add(await ConnectedAsync(_limits, serverBuffer: 64));
+        while (stalled.Count < count) stalled.Add(await ConnectedAsync(serverBuffer: 64, services: _services));
         return stalled;
     }
 }

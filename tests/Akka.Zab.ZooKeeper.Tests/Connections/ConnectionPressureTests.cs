@@ -14,13 +14,13 @@ public class ConnectionPressureTests : ConnectionTestKit
     public async Task An_exhausted_budget_pauses_the_connections_that_have_requests_in_flight()
     {
         var budget = new OutstandingBudget(38);
-        var (greedy, greedySink) = await ConnectedAsync(budget: budget);
+        var (greedy, greedySink) = await ConnectedAsync(services: new() { Requests = budget });
         await greedy.SendAsync(Get(1, "/a"), Get(2, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 2);
         await AwaitConditionAsync(() => Task.FromResult(!greedy.Connection.Snapshot().Reading));
         await greedy.SendAsync(Get(3, "/a"));
         // A client with nothing in flight may always send a request.
-        var (modest, modestSink) = await ConnectedAsync(budget: budget);
+        var (modest, modestSink) = await ConnectedAsync(services: new() { Requests = budget });
         await modest.SendAsync(Get(9, "/b"));
         Assert.Equal(9, (await Session.ExpectMsgAsync<ClientRequests>()).Requests.Single().Xid);
         modestSink.Deliver([Missing(9)]);
@@ -38,7 +38,7 @@ public class ConnectionPressureTests : ConnectionTestKit
     {
         var lane = new SlowLane("manual", maxThreads: 0);
         var (client, sink) = await ConnectedAsync(
-            new ConnectionLimits(MaxRequests: 50_000, MaxReply: 2 << 20) { ReplyLane = lane }, serverBuffer: 64);
+            new ConnectionLimits(MaxRequests: 50_000, MaxReply: 2 << 20), serverBuffer: 64, new() { ReplyLane = lane });
         var reply = new DataReply(new byte[1 << 20], default);
         var ask = Enumerable.Range(1, 2000).Select(i => Get(i, "/a")).ToArray();
         await client.SendAsync(ask);

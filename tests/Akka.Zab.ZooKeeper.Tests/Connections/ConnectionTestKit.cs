@@ -36,9 +36,9 @@ public abstract class ConnectionTestKit : ActorTest
         => new(-1, 1, new WatchEvent(WatchEventType.NodeDataChanged, path, 1));
 
     private protected async Task<(TestClient Client, IClientSink Sink)> ConnectedAsync(
-        ConnectionLimits? limits = null, int serverBuffer = 1 << 20, OutstandingBudget? budget = null)
+        ConnectionLimits? limits = null, int serverBuffer = 1 << 20, PortServices? services = null)
     {
-        var client = new TestClient(Registry.Ref, limits, serverBuffer: serverBuffer, budget: budget);
+        var client = new TestClient(Registry.Ref, limits, serverBuffer: serverBuffer, services: services);
         await client.SendAsync(Frame.Connect());
         var sink = (await Registry.ExpectMsgAsync<AttachClient>()).Sink;
         sink.Connected(new Connected(0x0100000000000009, Secret, 4000, Session.Ref));

@@ -77,7 +77,7 @@ public class DirectReadsTests : ActorTest
     {
         var lane = new SlowLane("manual", maxThreads: 0);
         for (var i = 0; i < waiting; i++) lane.Add(() => { });
-        var client = await ConnectAsync(new ConnectionLimits { ReplyLane = lane });
+        var client = await ConnectAsync(services: new() { ReplyLane = lane });
 
         // Each reply has 1,092 bytes. The last read sets a watch.
         await client.SendAsync([.. Enumerable.Range(1, 101).Select(
@@ -148,10 +148,11 @@ public class DirectReadsTests : ActorTest
         Assert.Equal(xids, (await ExpectMsgAsync<ClientRequests>()).Requests.Select(request => request.Xid));
 
     private async Task<TestClient> ConnectAsync(
-        ConnectionLimits? limits = null, PipeOptions? input = null, Func<PipeWriter, PipeWriter>? output = null)
+        ConnectionLimits? limits = null, PipeOptions? input = null, Func<PipeWriter, PipeWriter>? output = null,
+        PortServices? services = null)
     {
         _reads.Allow(Identities.None, TimeProvider.System, long.MaxValue);
-        var client = new TestClient(TestActor, limits, output: output, input: input);
+        var client = new TestClient(TestActor, limits, services: services, output: output, input: input);
         await client.SendAsync(Frame.Connect());
         var sink = (await ExpectMsgAsync<AttachClient>()).Sink;
         sink.Offer(_reads);

@@ -15,14 +15,16 @@ public class ExpensiveWorkTests : ConnectionTestKit
 {
     private readonly SlowLane _lane = new("manual", maxThreads: 0);
 
-    private ConnectionLimits Limits => new() { RequestLane = _lane, ReplyLane = _lane, ReplyBuffer = 64 << 10 };
+    private static ConnectionLimits Limits => new() { ReplyBuffer = 64 << 10 };
+
+    private PortServices Lanes => new() { RequestLane = _lane, ReplyLane = _lane };
 
     [Theory]
     [InlineData(1 << 20)]
     [InlineData(64)]
     public async Task A_long_reply_takes_a_turn_for_each_buffer_and_keeps_its_place(int serverBuffer)
     {
-        var (client, sink) = await ConnectedAsync(Limits, serverBuffer);
+        var (client, sink) = await ConnectedAsync(Limits, serverBuffer, Lanes);
         await client.SendAsync(Get(1, "/a"), Get(2, "/a"), Get(3, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>();
 
@@ -41,7 +43,7 @@ public class ExpensiveWorkTests : ConnectionTestKit
     [Fact]
     public async Task A_reply_of_100_KB_takes_a_turn_only_if_others_wait()
     {
-        var (client, sink) = await ConnectedAsync(new ConnectionLimits { ReplyLane = _lane });
+        var (client, sink) = await ConnectedAsync(services: new() { ReplyLane = _lane });
         await client.SendAsync(Get(1, "/a"), Get(2, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>();
         var reply = new DataReply(new byte[100_000], default);
@@ -61,8 +63,8 @@ public class ExpensiveWorkTests : ConnectionTestKit
     [InlineData("Kerberos")]
     public async Task Expensive_requests_wait_while_another_client_writes(string kind)
     {
-        var (crowd, _) = await ConnectedAsync(Limits);
-        var (other, _) = await ConnectedAsync(Limits);
+        var (crowd, _) = await ConnectedAsync(Limits, services: Lanes);
+        var (other, _) = await ConnectedAsync(Limits, services: Lanes);
         await crowd.SendAsync(kind switch
         {
             "burst" => [.. Enumerable.Range(1, 500).Select(xid => Get(xid, "/a"))],
@@ -92,7 +94,7 @@ public class ExpensiveWorkTests : ConnectionTestKit
         };
         var limits = new ConnectionLimits(HandshakeTimeout: TimeSpan.FromHours(1));
         await using var port = await ClientPort.OpenAsync(
-            new PortSettings("127.0.0.1", 0, 0, [], limits) { Tls = ("127.0.0.1", 0, tls) },
+            new PortSettings("127.0.0.1", 0, 0, [], limits) { Tls = ("127.0.0.1", 0, tls) }, new PortServices(),
             Task.FromResult(Registry.Ref), (_, _, _, _) => Task.FromResult<ServerSnapshot?>(null), NoLogger.Instance);
         // A client that sends nothing takes no place in the queue.
         await using var silent = await RawSession.DialAsync(port.SecureEndpoint!);

@@ -12,13 +12,13 @@ public class LargeRequestBudgetTests : ConnectionTestKit
     [Fact]
     public async Task A_large_request_is_read_only_when_those_of_other_connections_are_answered()
     {
-        var (first, firstSink) = await ConnectedAsync(budget: _budget);
+        var (first, firstSink) = await ConnectedAsync(services: new() { Requests = _budget });
         await first.SendAsync(Large(1));
         await ExpectRequestAsync(1);
         var second = await WaitingAsync(2);
         await second.SendAsync(Large(2)[100..]);
 
-        var (reader, _) = await ConnectedAsync(budget: _budget);
+        var (reader, _) = await ConnectedAsync(services: new() { Requests = _budget });
         await reader.SendAsync(Get(3, "/a"));
         await ExpectRequestAsync(3);
         firstSink.Deliver([Missing(1)]);
@@ -44,7 +44,8 @@ public class LargeRequestBudgetTests : ConnectionTestKit
     [Fact]
     public async Task A_client_that_does_not_send_its_request_while_others_wait_loses_its_connection()
     {
-        var (stalled, _) = await ConnectedAsync(new ConnectionLimits(HandshakeTimeout: TimeSpan.FromSeconds(1)), budget: _budget);
+        var (stalled, _) = await ConnectedAsync(
+            new ConnectionLimits(HandshakeTimeout: TimeSpan.FromSeconds(1)), services: new() { Requests = _budget });
         await stalled.SendAsync(Large(1)[..100]);
         await AwaitConditionAsync(() => Task.FromResult(_budget.IsExhausted), TestClient.Patience);
         using var next = Reserve(_budget, 60_000);
@@ -55,7 +56,7 @@ public class LargeRequestBudgetTests : ConnectionTestKit
     [Fact]
     public async Task Requests_whose_replies_wait_for_a_slow_client_do_not_count()
     {
-        var (client, sink) = await ConnectedAsync(budget: _budget, serverBuffer: 64);
+        var (client, sink) = await ConnectedAsync(services: new() { Requests = _budget }, serverBuffer: 64);
         await client.SendAsync(Get(1, "/a"), Large(2));
         await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 2);
         sink.Deliver([new ClientOutput(1, 1, new DataReply(new byte[1000], default))]);
@@ -79,14 +80,14 @@ public class LargeRequestBudgetTests : ConnectionTestKit
     [Fact]
     public async Task A_small_write_overtakes_large_ones_that_wait_for_the_answers_to_others()
     {
-        var limits = new ConnectionLimits();
-        limits.LargeWrites.Take((2 << 20) - 1);
-        var (first, firstSink) = await ConnectedAsync(limits);
-        var (second, _) = await ConnectedAsync(limits);
+        var services = new PortServices();
+        services.LargeWrites.Take((2 << 20) - 1);
+        var (first, firstSink) = await ConnectedAsync(services: services);
+        var (second, _) = await ConnectedAsync(services: services);
         await first.SendAsync(Large(1));
         await ExpectRequestAsync(1);
         await second.SendAsync(Large(2));
-        await Poll.UntilAsync(() => limits.LargeWrites.HasWaiting, TestClient.Patience);
+        await Poll.UntilAsync(() => services.LargeWrites.HasWaiting, TestClient.Patience);
 
         await first.SendAsync(Frame.Request(3, 5).String("/a").Buffer([]).Int(-1).WithLength());
         await ExpectRequestAsync(3);
@@ -94,10 +95,10 @@ public class LargeRequestBudgetTests : ConnectionTestKit
         await ExpectRequestAsync(2);
 
         await first.SendAsync(Large(4));
-        await Poll.UntilAsync(() => limits.LargeWrites.HasWaiting, TestClient.Patience);
+        await Poll.UntilAsync(() => services.LargeWrites.HasWaiting, TestClient.Patience);
         first.Connection.Abort();
         second.Connection.Abort();
-        Assert.Equal((false, (2 << 20) - 1), (limits.LargeWrites.HasWaiting, limits.LargeWrites.Used));
+        Assert.Equal((false, (2 << 20) - 1), (services.LargeWrites.HasWaiting, services.LargeWrites.Used));
     }
 
     [Theory]
@@ -105,8 +106,8 @@ public class LargeRequestBudgetTests : ConnectionTestKit
     [InlineData(500_000, 8)]
     public async Task A_turn_is_worth_as_many_bytes_as_the_other_writers_get(int otherBytes, int writesInTurn)
     {
-        var limits = new ConnectionLimits();
-        var (gate, (client, _)) = (limits.LargeWrites, await ConnectedAsync(limits));
+        var services = new PortServices();
+        var (gate, (client, _)) = (services.LargeWrites, await ConnectedAsync(services: services));
         gate.Take((2 << 20) - 1);
         var ahead = Reserve(gate, otherBytes);
         await client.SendAsync(Large(1));
@@ -152,7 +153,7 @@ public class LargeRequestBudgetTests : ConnectionTestKit
 
     private async Task<TestClient> WaitingAsync(int xid)
     {
-        var (client, _) = await ConnectedAsync(budget: _budget);
+        var (client, _) = await ConnectedAsync(services: new() { Requests = _budget });
         await client.SendAsync(Large(xid)[..100]);
         await AwaitConditionAsync(() => Task.FromResult(_budget.HasWaiting), TestClient.Patience);
         return client;

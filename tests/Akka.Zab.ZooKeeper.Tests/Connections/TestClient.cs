@@ -20,7 +20,7 @@ internal sealed class TestClient
 
     public TestClient(
         IActorRef registry, ConnectionLimits? limits = null, AnswerWord? words = null,
-        int serverBuffer = 1 << 20, OutstandingBudget? budget = null, Func<PipeWriter, PipeWriter>? output = null,
+        int serverBuffer = 1 << 20, PortServices? services = null, Func<PipeWriter, PipeWriter>? output = null,
         PipeOptions? input = null, Func<PipeReader, PipeReader>? reader = null)
     {
         _toServer = new Pipe(input ?? new PipeOptions(pauseWriterThreshold: 0));
@@ -32,13 +32,14 @@ internal sealed class TestClient
             "127.0.0.1:1234",
             registry,
             limits ?? new ConnectionLimits(),
+            services ?? new PortServices(),
             words ?? (static command => command switch
             {
                 { Argument: { } argument } => Task.FromResult($"<{command.Word} {argument}>"),
                 { Word: FourLetterWord.Stmk } => null,
                 _ => Task.FromResult($"<{command.Word}>"),
             }),
-            (_, fault) => Fault = fault, budget);
+            (_, fault) => Fault = fault);
         _running = RunAsync();
     }
 
