@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Hosting;
 
@@ -19,5 +20,5 @@ internal sealed class KnownServers(ImmutableHashSet<Address> configured)
     }
 
     public static KnownServers Of(Settings system) => BySystem.GetValue(
-        system, static key => new([.. key.Config.GetStringList(SeedNodeSettings.Servers, []).Select(Address.Parse)]));
+        system, static key => new([.. key.Config.GetStringList(ClusterNames.ServersKey, []).Select(Address.Parse)]));
 }

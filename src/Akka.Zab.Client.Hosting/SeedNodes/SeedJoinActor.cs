@@ -23,7 +23,7 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly KnownServers _servers = KnownServers.Of(Context.System.Settings);
-    private readonly bool _asks = Context.System.Settings.Config.GetBoolean(SeedNodeSettings.AsksServers);
+    private readonly bool _asks = Context.System.Settings.Config.GetBoolean(ClusterNames.AsksServersKey);
     private readonly HashSet<JoinCause> _logged = [];
     private JoinCause? _suspected;
 

@@ -24,6 +24,12 @@ internal static class ClusterNames
     /// <summary>The server's actor to which a node sends its <see cref="ClusterReport"/>.</summary>
     public const string Applications = "/user/seat/applications";
 
+    /// <summary>The setting with the servers' addresses. Akka's own list of seeds may also have other nodes.</summary>
+    public const string ServersKey = "akka.cluster.zab-servers";
+
+    /// <summary>The setting that is on if a node asks the ensemble for those addresses.</summary>
+    public const string AsksServersKey = "akka.cluster.zab-ask-servers";
+
     /// <summary>The settings that restrict each split-brain strategy to a role.</summary>
     public static IEnumerable<string> ResolverRoleKeys =>
         from strategy in (string[])["keep-majority", "lease-majority", "static-quorum", "keep-oldest"]

@@ -12,7 +12,6 @@ internal static class ApplicationConfig
     /// <summary>The setting that is on if the test has taken away a node's seed nodes.</summary>
     public const string JoinsHosts = "akka.cluster.zab-join-test-hosts";
 
-    private const string AskServers = "akka.cluster.zab-ask-servers";
     private const string Detector = "akka.cluster.failure-detector.implementation-class";
     private const string Adapter = "zab-test";
 
@@ -58,8 +57,8 @@ internal static class ApplicationConfig
         if (!JoinsServers(config)) yield break;
         yield return $"""
             akka.cluster.seed-nodes = []
-            akka.cluster.zab-servers = []
-            {AskServers} = off
+            {ClusterNames.ServersKey} = []
+            {ClusterNames.AsksServersKey} = off
             {JoinsHosts} = on
             """;
     }
@@ -67,7 +66,7 @@ internal static class ApplicationConfig
     /// <summary>True if the seed nodes are servers. Any others may be nodes that the test has started.</summary>
     private static bool JoinsServers(Config config)
     {
-        if (config.GetBoolean(AskServers)) return true;
+        if (config.GetBoolean(ClusterNames.AsksServersKey)) return true;
         var seeds = config.GetStringList("akka.cluster.seed-nodes", []);
         if (seeds.Count == 0) return false;
         if (config.GetStringList("akka.cluster.roles", []).Contains(ClusterNames.ApplicationRole)) return true;
