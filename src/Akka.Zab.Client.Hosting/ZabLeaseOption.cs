@@ -1,8 +1,8 @@
 using Akka.Actor.Setup;
 using Akka.Hosting;
 using Akka.Hosting.Coordination;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
-using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Hosting;
 
@@ -31,7 +31,7 @@ public sealed class ZabLeaseOption : LeaseOptionBase
     public override void Apply(AkkaConfigurationBuilder builder, Setup? setup = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        AkkaFields.Check();
+        AkkaLookups.RequireFields();
         builder.AddHocon(DefaultLease.Hocon, HoconAddMode.Append);
     }
 }

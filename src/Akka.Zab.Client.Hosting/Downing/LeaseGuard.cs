@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using static Akka.Zab.Client.AkkaLookups.Names;
 
 namespace Akka.Zab.Hosting;
 
@@ -9,10 +10,7 @@ namespace Akka.Zab.Hosting;
 /// </summary>
 internal sealed class LeaseGuard(EvictingNode node) : ActorProducerPluginBase
 {
-    private const string Manager = "Akka.Cluster.Tools.Singleton.ClusterSingletonManager";
-    private const string Region = "Akka.Cluster.Sharding.ShardRegion";
-
-    public override bool CanBeAppliedTo(Type actorType) => actorType.FullName is Manager or Region;
+    public override bool CanBeAppliedTo(Type actorType) => actorType.FullName is SingletonManager or ShardRegion;
 
     public override void AfterIncarnated(ActorBase actor, IActorContext context)
     {
@@ -25,7 +23,7 @@ internal sealed class LeaseGuard(EvictingNode node) : ActorProducerPluginBase
 
     private static void GiveLease(ActorBase actor, IActorContext context)
     {
-        var isManager = actor.GetType().FullName == Manager;
+        var isManager = actor.GetType().FullName == SingletonManager;
         var key = isManager ? LeaseDefaults.SingletonKey
             : context.Self.Path.Name.StartsWith("sharded-daemon-process-", StringComparison.Ordinal)
                 ? LeaseDefaults.DaemonProcessKey

@@ -11,5 +11,6 @@ internal static class CurrentActor
 
     // Akka.TestKit makes its test actor the current one on a test's thread, and leaves it there after the test.
     private static bool IsTestActor(ActorCell cell) =>
-        cell.Dispatcher.GetType().Name == "CallingThreadDispatcher" && cell.Self.Path.Elements is ["system", _];
+        cell.Dispatcher.GetType().FullName == AkkaLookups.Names.TestDispatcher
+        && cell.Self.Path.Elements is ["system", _];
 }

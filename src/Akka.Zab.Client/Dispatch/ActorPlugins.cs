@@ -16,14 +16,14 @@ internal static class ActorPlugins
     /// <exception cref="NotSupportedException">This version of Akka.NET lacks a field.</exception>
     public static void Add(ActorProducerPipelineResolver resolver, IActorProducerPlugin plugin)
     {
-        AkkaFields.Check();
+        AkkaLookups.RequireFields();
         lock (Adding)
         {
             if (resolver.IsRegistered(plugin)) return;
-            var plugins = (List<IActorProducerPlugin>)AkkaFields.Plugins.GetValue(resolver)!;
-            AkkaFields.Plugins.SetValue(resolver, new List<IActorProducerPlugin>(plugins) { plugin });
+            var plugins = (List<IActorProducerPlugin>)AkkaLookups.Plugins.GetValue(resolver)!;
+            AkkaLookups.Plugins.SetValue(resolver, new List<IActorProducerPlugin>(plugins) { plugin });
             // The cache is replaced second, so that the new one is filled only from the new list.
-            AkkaFields.Pipelines.SetValue(resolver, new ConcurrentDictionary<Type, ActorProducerPipeline>());
+            AkkaLookups.Pipelines.SetValue(resolver, new ConcurrentDictionary<Type, ActorProducerPipeline>());
         }
     }
 }

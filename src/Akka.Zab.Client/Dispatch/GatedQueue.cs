@@ -36,7 +36,7 @@ internal sealed class GatedQueue : IMessageQueue, IDequeBasedMessageQueueSemanti
     public static void Install(ActorCell actor, IMessageGate gate)
     {
         if (actor.Mailbox is { MessageQueue: not GatedQueue and var own } mailbox)
-            AkkaFields.Queue.SetValue(mailbox, new GatedQueue(own, actor, gate));
+            AkkaLookups.Queue.SetValue(mailbox, new GatedQueue(own, actor, gate));
     }
 
     /// <summary>Returns the queue of the actor's mailbox type; null if the actor has none yet.</summary>

@@ -1,5 +1,6 @@
 using System.Collections;
 using Akka.Actor;
+using Lookups = Akka.Zab.Client.AkkaLookups.Cluster;
 
 namespace Akka.Zab.Client.Leadership;
 
@@ -7,23 +8,15 @@ namespace Akka.Zab.Client.Leadership;
 /// <remarks>This assembly does not reference Akka.Cluster, so it calls that package's public API by name.</remarks>
 internal sealed class ClusterMembership(object cluster)
 {
-    private const string Cluster = "Akka.Cluster.Cluster, Akka.Cluster", Member = "Akka.Cluster.Member, Akka.Cluster";
-    private const string State = "Akka.Cluster.ClusterEvent+CurrentClusterState, Akka.Cluster";
-
     /// <summary>Returns null if the actor system has no cluster provider.</summary>
     public static ClusterMembership? Of(ActorSystem system) =>
-        Type.GetType(Cluster) is { } type && system.TryGetExtension(type, out var cluster) ? new(cluster) : null;
+        Lookups.State?.DeclaringType is { } type && system.TryGetExtension(type, out var found) ? new(found) : null;
 
     /// <summary>True for a member of any status. Before this node has joined, nobody is a member.</summary>
-    public bool Contains(Address node)
-    {
-        var state = Type.GetType(Cluster)!.GetProperty("State")!.GetValue(cluster);
-        var members = (IEnumerable)Type.GetType(State)!.GetProperty("Members")!.GetValue(state)!;
-        var address = Type.GetType(Member)!.GetProperty("Address")!;
-        return members.Cast<object>().Any(member => node.Equals(address.GetValue(member)));
-    }
+    public bool Contains(Address node) =>
+        ((IEnumerable)Lookups.Members!.GetValue(Lookups.State!.GetValue(cluster))!).Cast<object>()
+            .Any(member => node.Equals(Lookups.Address!.GetValue(member)));
 
     /// <summary>Runs an action when this node is removed from its cluster.</summary>
-    public void OnRemoved(Action action) =>
-        Type.GetType(Cluster)!.GetMethod("RegisterOnMemberRemoved", [typeof(Action)])!.Invoke(cluster, [action]);
+    public void OnRemoved(Action action) => Lookups.OnRemoved!.Invoke(cluster, [action]);
 }

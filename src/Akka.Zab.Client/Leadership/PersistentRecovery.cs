@@ -1,7 +1,6 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Pattern;
-using Akka.Zab.Client.Dispatch;
+using static Akka.Zab.Client.AkkaLookups.Persistence;
 
 namespace Akka.Zab.Client.Leadership;
 
@@ -9,14 +8,11 @@ namespace Akka.Zab.Client.Leadership;
 /// <remarks>This assembly does not reference Akka.Persistence, so it calls that package's public API by name.</remarks>
 internal static class PersistentRecovery
 {
-    private static readonly PropertyInfo? IsRecovering =
-        Type.GetType("Akka.Persistence.Eventsourced, Akka.Persistence")?.GetProperty("IsRecovering");
-
     /// <summary>True for a persistent actor that has not recovered, and for its backoff supervisor.</summary>
     public static bool IsPending(IActorRef actor)
     {
         if (actor is not ActorRefWithCell { Underlying: ActorCell cell }) return false;
-        return AkkaFields.Instance.GetValue(cell) switch
+        return AkkaLookups.Instance.GetValue(cell) switch
         {
             // The supervisor has no child between two attempts.
             BackoffSupervisorBase => IsPersistent(cell.Props) && cell.GetChildren().All(IsPending),

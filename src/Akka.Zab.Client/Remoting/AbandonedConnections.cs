@@ -1,7 +1,7 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
+using static Akka.Zab.Client.AkkaLookups.Remote;
 
 namespace Akka.Zab.Client.Remoting;
 
@@ -17,17 +17,13 @@ namespace Akka.Zab.Client.Remoting;
 /// <param name="reset">Closes the connections with an address, so that Akka.Remote opens new ones.</param>
 internal sealed class AbandonedConnections(Action<Address> reset) : UntypedActor
 {
-    /// <summary>The connection in the internal message that delivers it to the actor that requested it.</summary>
-    private static readonly PropertyInfo? Delivered =
-        Type.GetType("Akka.Remote.EndpointWriter+Handle, Akka.Remote")?.GetProperty("ProtocolHandle");
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     /// <summary>The internal message by which an abandoned connection is recognized.</summary>
     public static AkkaInternal Requirement { get; } = new(
         "EndpointWriter.Handle.ProtocolHandle",
         "If two servers connect to each other at the same time, they may take a few seconds longer to reconnect.",
-        static () => typeof(AssociationHandle).IsAssignableFrom(Delivered?.PropertyType));
+        static () => typeof(AssociationHandle).IsAssignableFrom(DeliveredHandle?.PropertyType));
 
     /// <summary>Starts the actor, unless this version of Akka.NET lacks its <see cref="Requirement"/>.</summary>
     public static void Start(ExtendedActorSystem system, ILoggingAdapter log, Action<Address> reset)
@@ -42,8 +38,8 @@ internal sealed class AbandonedConnections(Action<Address> reset) : UntypedActor
     protected override void OnReceive(object message)
     {
         // The delivery becomes a dead letter when the actor that requested the connection has stopped.
-        if (message is DeadLetter { Message: { } letter } && letter.GetType() == Delivered!.DeclaringType
-            && Delivered.GetValue(letter) is AssociationHandle connection)
+        if (message is DeadLetter { Message: { } letter } && letter.GetType() == DeliveredHandle!.DeclaringType
+            && DeliveredHandle.GetValue(letter) is AssociationHandle connection)
         {
             _log.Info(
                 "Reconnecting to {0}:{1}: both sides connected at the same time, so it would not receive this process's messages.",

@@ -1,10 +1,10 @@
 using System.IO.Enumeration;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
+using SystemActors = Akka.Zab.Client.AkkaLookups.SystemActors;
 
 namespace Akka.Zab.Client.Remoting;
 
@@ -54,7 +54,7 @@ internal sealed class ConnectionReset
         select (each.Peer, reader);
 
     private IEnumerable<IActorRef> OutboundConnections(Address peer) =>
-        from manager in ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(["transports"]))
+        from manager in ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(SystemActors.Transports))
         from connection in ChildrenOf(manager)
         where FileSystemName.MatchesSimpleExpression(ActorPattern(peer), connection.Path.Name, ignoreCase: false)
         select connection;
@@ -70,10 +70,10 @@ internal sealed class ConnectionReset
     // Asks Akka.Remote for the name that it would give. The method only needs a counter, so the actor is not constructed.
     private static bool MatchesActorNames()
     {
-        var manager = Type.GetType("Akka.Remote.Transport.AkkaProtocolManager, Akka.Remote");
         var peer = new Address("akka.tcp", "zab", "host", 4051);
-        return manager?.GetMethod("ActorNameFor", BindingFlags.Instance | BindingFlags.NonPublic) is { } method
-            && method.Invoke(RuntimeHelpers.GetUninitializedObject(manager), [peer]) is string name
+        return AkkaLookups.Remote.ConnectionName is { } method
+            && method.Invoke(RuntimeHelpers.GetUninitializedObject(AkkaLookups.Remote.ProtocolManager!), [peer])
+                is string name
             && FileSystemName.MatchesSimpleExpression(ActorPattern(peer), name, ignoreCase: false);
     }
 }

@@ -94,7 +94,8 @@ internal sealed class IdleEndpoints(TimeSpan interval) : UntypedActor, IWithTime
     }
 
     private static ActorRefWithCell? Manager(ActorSystem system) =>
-        ((ExtendedActorSystem)system).SystemGuardian.GetChild(["endpointManager"]) as ActorRefWithCell;
+        ((ExtendedActorSystem)system).SystemGuardian.GetChild(AkkaLookups.SystemActors.EndpointManager)
+            as ActorRefWithCell;
 
     private static void Tell(ActorSystem system, Input input) =>
         system.WithExtension<Instance, Starter>().Actor.Tell(input, ActorRefs.NoSender);

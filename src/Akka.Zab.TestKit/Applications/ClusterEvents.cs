@@ -1,4 +1,5 @@
 using Akka.Actor;
+using static Akka.Zab.Client.AkkaLookups.SystemActors;
 
 namespace Akka.Zab.TestKit;
 
@@ -13,9 +14,9 @@ internal static class ClusterEvents
     {
         var guardian = ((ExtendedActorSystem)system).SystemGuardian;
         // The publisher tells the watcher, which tells each region, which then queues its own Terminated message.
-        await DrainAsync([guardian.GetChild(["cluster", "core", "publisher"])]).ConfigureAwait(false);
-        await DrainAsync([guardian.GetChild(["remote-watcher"])]).ConfigureAwait(false);
-        if (guardian.GetChild(["sharding"]) is ActorRefWithCell sharding)
+        await DrainAsync([guardian.GetChild(ClusterPublisher)]).ConfigureAwait(false);
+        await DrainAsync([guardian.GetChild(RemoteWatcher)]).ConfigureAwait(false);
+        if (guardian.GetChild(Sharding) is ActorRefWithCell sharding)
             await DrainAsync(sharding.Children).ConfigureAwait(false);
 
         Task DrainAsync(IEnumerable<IActorRef> actors) => Task.WhenAny(

@@ -1,6 +1,6 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Persistence.Sql.Config;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using LinqToDB;
 
@@ -17,8 +17,7 @@ internal static class ApplicationDataOptions
             return options;
         if (system.Settings.Setup.Get<DataOptionsSetup>() is not { HasValue: true } shared)
             return null;
-        var property = typeof(DataOptionsSetup).GetProperty(
-            nameof(DataOptions), BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
+        var property = AkkaLookups.Sql.DataOptions;
         var part = new AkkaInternal(
             "DataOptionsSetup.DataOptions", "The stores' connection strings must name the same database.",
             () => property is not null);

@@ -31,14 +31,11 @@ public sealed class ActorPluginsTests
         Assert.Same(_plugin, Assert.Single(Resolve().OfType<Plugin>()));
     }
 
-    [Fact]
-    public void This_version_of_Akka_has_the_fields() => Assert.Null(Record.Exception(AkkaFields.Check));
-
     [Theory, InlineData(false), InlineData(true)]
     public void A_field_that_is_missing_or_has_another_type_is_named(bool exists)
     {
         var failure = Assert.Throws<NotSupportedException>(
-            () => AkkaFields.Require<string>(exists ? AkkaFields.Queue : null, "Mailbox.MessageQueue"));
+            () => AkkaLookups.Require<string>(exists ? AkkaLookups.Queue : null, "Mailbox.MessageQueue"));
 
         Assert.Contains("lacks the field Mailbox.MessageQueue", failure.Message);
     }

@@ -17,7 +17,7 @@ public sealed class LayerTests
         ],
         ["Akka.Zab.Client"] =
         [
-            "Dispatch Remoting Tls ControlCharacters.cs SettingProblem.cs",
+            "Dispatch Remoting Tls AkkaLookups.cs ControlCharacters.cs SettingProblem.cs",
             ". Messages Codecs Jute Sasl Connection Transport Diagnostics Settings Quotas", "History", "Recipes",
             "Restoring Undo Subtrees", "Actors Leadership", "Coordination Discovery",
         ],

@@ -1,6 +1,11 @@
+using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Coordination;
 using Akka.Remote.Serialization;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Remoting;
 
@@ -12,12 +17,41 @@ public sealed class AkkaInternalsTests
     private const string Debug = "akka { stdout-loglevel = OFF, loglevel = DEBUG, loggers = [] }";
 
     [Fact]
-    public void The_referenced_Akka_has_every_internal_that_we_rely_on() => Assert.All(
-        [
-            AbandonedConnections.Requirement, ConnectionReset.Requirement, CertificateLookup.Requirement,
-            .. AllowList.Requirements(), .. MemberFilter.Requirements(),
-        ],
-        requirement => Assert.True(requirement.Check(Assert.Fail)));
+    public async Task The_referenced_Akka_has_everything_that_we_find_by_name()
+    {
+        using var system = (ExtendedActorSystem)ActorSystem.Create("test", $"""
+            {Debug}
+            akka.actor.provider = cluster
+            akka.remote.dot-netty.tcp.hostname = "127.0.0.1"
+            akka.remote.dot-netty.tcp.port = 0
+            """);
+        // The first region or proxy starts the guardian of sharding.
+        await ClusterSharding.Get(system).StartProxyAsync("a", null!, HashCodeMessageExtractor.Create(1, _ => null));
+        var packages = Directory.GetFiles(AppContext.BaseDirectory, "Akka.*.dll")
+            .Select(static file => System.Reflection.Assembly.Load(Path.GetFileNameWithoutExtension(file))).ToList();
+
+        AkkaLookups.RequireFields();
+        Assert.Empty(
+            from area in typeof(AkkaLookups).GetNestedTypes()
+            from lookup in area.GetFields()
+            where lookup.GetValue(null) switch
+            {
+                string type => !packages.Exists(package => package.GetType(type) is not null),
+                string[] path => system.SystemGuardian.GetChild(path).IsNobody(),
+                var member => member is null,
+            }
+            select $"{area.Name}.{lookup.Name}");
+        Assert.Equal(typeof(Lease), AkkaLookups.Singleton.Lease!.FieldType);
+        Assert.Equal(
+            typeof(ImmutableDictionary<UniqueAddress, ImmutableHashSet<UniqueAddress>>),
+            AkkaLookups.Cluster.Observers!.PropertyType);
+        Assert.All(
+            [
+                AbandonedConnections.Requirement, ConnectionReset.Requirement, CertificateLookup.Requirement,
+                .. AllowList.Requirements(), .. MemberFilter.Requirements(),
+            ],
+            requirement => Assert.True(requirement.Check(Assert.Fail)));
+    }
 
     [Theory]
     [InlineData(false)]

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
@@ -25,7 +26,7 @@ internal sealed class JoinMailbox(Akka.Actor.Settings settings, Config config)
         {
             if (envelope.Message is JoinRequested admitted)
                 Enqueue(receiver, new Envelope(admitted.InitJoin, admitted.Joiner));
-            else if (envelope.Message.GetType().Name == "InitJoin")
+            else if (envelope.Message.GetType().FullName == AkkaLookups.Names.InitJoin)
                 system.EventStream.Publish(new JoinRequested(envelope.Message, envelope.Sender, receiver));
             else
                 Enqueue(receiver, envelope);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Host.Logs;
 
@@ -9,8 +10,6 @@ namespace Akka.Zab.Server.Host.Logs;
 /// </summary>
 internal sealed class DisconnectLogFilter(Func<Address, bool> isServer) : LogFilterBase
 {
-    private const string Disconnect = "Akka.Remote.EndpointDisassociatedException";
-
     public override LogFilterType FilterType => LogFilterType.Content;
 
     public override LogFilterDecision ShouldKeepMessage(LogEvent content, string? expandedMessage = null) =>
@@ -22,5 +21,5 @@ internal sealed class DisconnectLogFilter(Func<Address, bool> isServer) : LogFil
             _ => LogFilterDecision.Keep,
         };
 
-    private static bool IsDisconnect(Exception? cause) => cause?.GetType().FullName == Disconnect;
+    private static bool IsDisconnect(Exception? cause) => cause?.GetType().FullName == AkkaLookups.Names.Disassociated;
 }
