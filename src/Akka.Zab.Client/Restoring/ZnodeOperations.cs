@@ -56,14 +56,18 @@ internal sealed class ZnodeOperations
     }
 
     /// <summary>Returns the entries of the ACL that grant READ, without their other permissions.</summary>
-    public static HashSet<Acl> Readers(PastZnode znode) =>
+    private static HashSet<Acl> Readers(PastZnode znode) =>
     [
         .. znode.Acl.Where(static entry => entry.Permissions.HasFlag(Permissions.Read))
             .Select(static entry => entry with { Permissions = Permissions.Read }),
     ];
 
-    /// <summary>True if everyone may read the znode.</summary>
-    public static bool IsPublic(PastZnode znode) => Readers(znode).Any(static entry => entry.Scheme == "world");
+    private static bool IsPublic(PastZnode znode) => Readers(znode).Any(static entry => entry.Scheme == "world");
+
+    /// <summary>True if the ACL of <paramref name="other"/> may admit a client that cannot read the znode.</summary>
+    /// <remarks>Masked digests of one user look equal, whatever their passwords, so any mask counts.</remarks>
+    public static bool AddsReaders(PastZnode znode, PastZnode other) => !IsPublic(znode)
+        && (znode.IsAclRedacted || other.IsAclRedacted || !Readers(other).IsSubsetOf(Readers(znode)));
 
     private void Create(PastZnode wanted)
     {

@@ -20,9 +20,6 @@ internal static class UndoParts
     {
         if (row is not { Before: { } then, After: { } now } || !row.Kind.HasFlag(Both)) return false;
         var (value, acl) = part == ZnodeDifferences.Data ? (then, now) : (now, then);
-
-        // Masked digests of one user look equal, whatever their passwords.
-        return value.Data is [_, ..] && !ZnodeOperations.IsPublic(value)
-            && (value.IsAclRedacted || !ZnodeOperations.Readers(acl).IsSubsetOf(ZnodeOperations.Readers(value)));
+        return value.Data is [_, ..] && ZnodeOperations.AddsReaders(value, acl);
     }
 }

@@ -132,10 +132,8 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         && (step.Actions.HasFlag(UndoActions.SetAcl)
             || (step.Actions.HasFlag(UndoActions.Create) && !now.Acl.SequenceEqual(then.Acl)));
 
-    // Masked digests of one user look equal, whatever their passwords.
-    private static bool AddsReaders(UndoStep step) => ReplacesAcl(step) && !ZnodeOperations.IsPublic(step.Current!)
-        && (step.Restored!.IsAclRedacted
-            || !ZnodeOperations.Readers(step.Restored).IsSubsetOf(ZnodeOperations.Readers(step.Current!)));
+    private static bool AddsReaders(UndoStep step) =>
+        ReplacesAcl(step) && ZnodeOperations.AddsReaders(step.Current!, step.Restored!);
 
     private static bool IsOverwrite(UndoStep step) =>
         step is { Current: not null, Restored: not null, Actions: not UndoActions.AdvanceCounter };

@@ -102,6 +102,20 @@ public class UndoPreviewTests
         Assert.Contains("More clients can then read /a/19.", preview.Effects);
     }
 
+    [Theory, InlineData(true, false), InlineData(false, true)]
+    public void A_masked_digest_in_either_ACL_needs_consent(bool isMaskedNow, bool wasMasked)
+    {
+        var step = new UndoStep("/a", UndoActions.SetAcl, Znode(isMaskedNow), Znode(wasMasked));
+
+        Assert.Equal("Let more clients read the data", UndoPreview.Of(Target("/a"), Plan(step)).Consent);
+
+        static PastZnode Znode(bool isMasked) => new("/a", default)
+        {
+            Acl = [new(Permissions.Read, "ip", "10.0.0.1"), new(Permissions.Write, "digest", isMasked ? "a:x" : "a:b")],
+            IsAclRedacted = isMasked,
+        };
+    }
+
     [Fact]
     public void The_report_names_what_was_restored_and_what_was_left()
     {
