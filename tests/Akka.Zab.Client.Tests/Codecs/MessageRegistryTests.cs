@@ -51,7 +51,7 @@ public class MessageRegistryTests
         var registry = new MessageRegistry(null, [MessageFormat.Of<Inner>("other/1", (f, m) => new(f.Int64(m.Number)))]);
         var refusal = Assert.Throws<SerializationException>(() => Earlier.Read(registry.Write(new Inner(1))));
         Assert.Contains("other/1", refusal.Message);
-        Assert.Throws<SerializationException>(() => Earlier.ReadBody("other/1", []));
+        Assert.Throws<SerializationException>(() => Earlier.ReadBody("other/1", default));
     }
 
     [Fact]
