@@ -30,11 +30,18 @@ public sealed class DirectLinkTests
     }
 
     [Fact]
-    public async Task A_restarted_follower_with_a_secret_gets_a_direct_link_again()
+    public async Task A_restarted_follower_with_a_secret_and_TLS_gets_a_direct_link_again()
     {
+        using var authority = new Authority();
+        var certificate = authority.File(authority.Sign("CN=server"));
         using var ensemble = new LocalEnsemble("tick-time = 2s, secret = a-secret-of-more-than-32-characters")
         {
             SystemSettings = _ => Sockets,
+            Tls = true,
+            Transport = $$"""
+                enable-ssl = on
+                ssl { authorities = "{{authority.PemFile().Escaped()}}", certificate { {{Authority.Settings(certificate)}} } }
+                """,
         };
         await ensemble.StartAllAsync();
         var follower = (await ensemble.LeaderAsync() % 3) + 1;
