@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Akka.Zab.Client.Codecs;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Tests.Remoting;
@@ -31,6 +32,35 @@ public sealed class SendQueueTests
 
         for (var i = 0; i < 100; i++) await ExpectAsync([(byte)i, 2, .. batch, 3, 4]);
         await ExpectAsync([9]);
+    }
+
+    [Fact]
+    public void A_backlog_of_small_link_messages_leaves_room_for_other_messages()
+    {
+        var body = new SplitBody(new byte[3_000]);
+        for (var bytes = 0; bytes < 2 * Bound; bytes += body.Length) Assert.True(_queue.Add([1], body));
+
+        Assert.True(_queue.Add([9]));
+    }
+
+    [Fact]
+    public void Another_message_starts_a_write_that_waits_behind_the_busy_sender_of_a_link()
+    {
+        Assert.True(InlineDispatch.Open());
+        try
+        {
+            Assert.True(_queue.Add([1], new SplitBody([2])));
+            Assert.False(_connection.Reader.TryRead(out _));
+
+            Assert.True(_queue.Add([9]));
+
+            Assert.True(_connection.Reader.TryRead(out var written));
+            Assert.Equal((2 * Frames.Header) + 3, written.Buffer.Length);
+        }
+        finally
+        {
+            InlineDispatch.Close();
+        }
     }
 
     [Fact]
