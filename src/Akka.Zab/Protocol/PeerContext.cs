@@ -10,11 +10,10 @@ internal interface IPeerDirectory
     /// <summary>The peer actor of a server of the ensemble, whether it runs or not.</summary>
     ICanTell Peer(int server);
 
-    /// <summary>The path for all messages of a new link. Its end is reported as <see cref="ServerUnreachable"/>.</summary>
-    /// <param name="server">The other server.</param>
-    /// <param name="peer">Its peer.</param>
+    /// <summary>The route for all messages of a new link. It may send <see cref="RouteEnded"/>.</summary>
+    /// <param name="peer">The other server's peer.</param>
     /// <param name="self">This server's peer.</param>
-    IActorRef RouteTo(int server, IActorRef peer, IActorRef self) => peer;
+    IActorRef RouteTo(IActorRef peer, IActorRef self) => peer;
 
     /// <summary>Members whose ids are not known, to ask who the others are; empty for a server that knows.</summary>
     IReadOnlyList<ICanTell> Seeds => [];

@@ -19,11 +19,11 @@ internal sealed class DirectRoute : MinimalActorRef
     private readonly GuardedConnection _connection;
     private readonly IActorRef _target;
     private readonly byte[] _ends;
-    private Action? _ended;
+    private IActorRef? _notifyAtEnd;
 
-    private DirectRoute(PortGuard guard, GuardedConnection connection, IActorRef target, IActorRef self, Action ended)
+    private DirectRoute(PortGuard guard, GuardedConnection connection, IActorRef target, IActorRef self)
     {
-        (_guard, _connection, _target, _ended) = (guard, connection, target, ended);
+        (_guard, _connection, _target, _notifyAtEnd) = (guard, connection, target, self);
         var from = self.Path.ToSerializationFormatWithAddress(guard.Self);
         _ends = Envelope.WriteEnds(target.Path.ToSerializationFormat(), from, sequence: null).Bytes.ToArray();
     }
@@ -40,15 +40,14 @@ internal sealed class DirectRoute : MinimalActorRef
     /// </summary>
     /// <param name="guard">The guard of this actor system.</param>
     /// <param name="target">The other server's peer.</param>
-    /// <param name="self">The sender of all messages.</param>
-    /// <param name="ended">Called once, when a message of the link finds the connection closed.</param>
-    public static IActorRef Open(PortGuard guard, IActorRef target, IActorRef self, Action ended)
+    /// <param name="self">The sender of all messages. It is told once if one finds the connection closed.</param>
+    public static IActorRef Open(PortGuard guard, IActorRef target, IActorRef self)
     {
         lock (guard.Lock)
         {
             var address = target.Path.Address;
             return Array.FindLast(guard.With(address), open => open.CarriesLinksTo(address)) is { } connection
-                ? new DirectRoute(guard, connection, target, self, ended)
+                ? new DirectRoute(guard, connection, target, self)
                 : target;
         }
     }
@@ -56,7 +55,7 @@ internal sealed class DirectRoute : MinimalActorRef
     protected override void TellInternal(object message, IActorRef sender)
     {
         if (message is IServerMessage ? TryWrite(message) : TryWritePart((MessagePart)message)) return;
-        if (message is not LinkBroken) Interlocked.Exchange(ref _ended, null)?.Invoke();
+        Interlocked.Exchange(ref _notifyAtEnd, null)?.Tell(new RouteEnded(this), ActorRefs.NoSender);
         // Akka.Remote reconnects, and so tells a server that has not noticed the end.
         _target.Tell(message, sender);
     }

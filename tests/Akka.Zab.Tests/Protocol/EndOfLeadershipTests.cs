@@ -51,6 +51,19 @@ public class EndOfLeadershipTests : LeaderTest
     }
 
     [Fact]
+    public void The_end_of_a_route_ends_only_the_link_that_uses_it()
+    {
+        Elect();
+        Serve(1);
+
+        Tell(new RouteEnded(Server(2)));
+        Assert.True(Status().Serving);
+
+        Tell(new RouteEnded(Server(1)));
+        AssertLooking();
+    }
+
+    [Fact]
     public void The_loss_of_one_follower_of_two_ends_nothing()
     {
         Elect();

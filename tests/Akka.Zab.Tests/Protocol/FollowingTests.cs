@@ -25,6 +25,18 @@ public class FollowingTests : FollowerTest
     }
 
     [Fact]
+    public void The_end_of_a_route_ends_only_the_link_that_uses_it()
+    {
+        Serve();
+
+        Tell(new RouteEnded(Server(2)));
+        Assert.True(Status().Serving);
+
+        Tell(new RouteEnded(Server(Leader)));
+        AssertLooking();
+    }
+
+    [Fact]
     public void A_leader_of_an_earlier_epoch_is_not_followed()
     {
         Elect(currentEpoch: 4, acceptedEpoch: 6);

@@ -81,13 +81,12 @@ public sealed class DirectLinkTests
         var (own, other) = (ensemble.Servers[(leader % 3) + 1], (ExtendedActorSystem)ensemble.Servers[leader]);
         var guard = GuardedTransport.GuardOf(own)!;
         var target = guard.Provider.ResolveActorRef($"{other.Provider.DefaultAddress}/user/zab/peer");
-        var self = (await Zab.Get(own).Actors).Peer;
-        var ends = 0;
-        IActorRef Open() => DirectRoute.Open(guard, target, self, () => ends++);
+        var self = new Recorder(guard.Provider);
+        IActorRef Open() => DirectRoute.Open(guard, target, self);
         var route = Assert.IsType<DirectRoute>(Open());
         var heartbeat = new HeartbeatReply(Link: 1, 0, 0);
         route.Tell(heartbeat, self);
-        Assert.Equal(0, ends);
+        Assert.Empty(self.Received);
         var first = Connections();
 
         Assert.True(SocketTransport.Of(own)!.Reset([target.Path.Address]));
@@ -95,7 +94,7 @@ public sealed class DirectLinkTests
         route.Tell(heartbeat, self);
         route.Tell(heartbeat, self);
 
-        Assert.Equal(1, ends);
+        Assert.Same(route, Assert.IsType<RouteEnded>(Assert.Single(self.Received)).Route);
         await ensemble.AllServeAsync(1, 2, 3);
 
         GuardedConnection[] Connections()
@@ -150,5 +149,16 @@ public sealed class DirectLinkTests
         var value = new byte[size];
         new Random(size).NextBytes(value);
         return value;
+    }
+
+    private sealed class Recorder(IActorRefProvider provider) : MinimalActorRef
+    {
+        public List<object> Received { get; } = [];
+
+        public override ActorPath Path { get; } = provider.TempPath();
+
+        public override IActorRefProvider Provider => provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => Received.Add(message);
     }
 }
