@@ -2,8 +2,8 @@ using System.Text;
 using Akka.Zab.Migration;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
-using static Akka.Zab.Testing.HandwrittenFiles;
 using static Akka.Zab.Migration.Tests.ScriptedLeader;
+using static Akka.Zab.Testing.HandwrittenFiles;
 
 namespace Akka.Zab.Migration.Tests;
 

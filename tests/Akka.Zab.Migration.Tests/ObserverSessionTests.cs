@@ -1,6 +1,6 @@
 using Akka.Zab.Migration;
-using static Akka.Zab.Testing.HandwrittenFiles;
 using static Akka.Zab.Migration.Tests.ScriptedLeader;
+using static Akka.Zab.Testing.HandwrittenFiles;
 
 namespace Akka.Zab.Migration.Tests;
 
