@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client.Codecs;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Google.Protobuf;
 

@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Client.Remoting;
 

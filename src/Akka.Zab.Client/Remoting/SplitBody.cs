@@ -1,4 +1,4 @@
-namespace Akka.Zab.Client.Codecs;
+namespace Akka.Zab.Client.Remoting;
 
 /// <summary>An encoded message whose one large array is not copied into it.</summary>
 /// <param name="Fields">All other bytes.</param>
