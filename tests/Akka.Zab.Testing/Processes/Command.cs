@@ -71,6 +71,8 @@ public sealed record Command(params IReadOnlyList<string> Line)
             RedirectStandardOutput = true,
             RedirectStandardError = !InheritsErrors,
         };
+        // A reusable MSBuild node would keep the output open for 15 minutes after its command has ended.
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         foreach (var (name, value) in Variables) start.Environment[name] = value;
         return Process.Start(start)!;
     }
