@@ -64,12 +64,14 @@ public sealed class MemberArchiveTests : IDisposable
         var member = Zab.Get(ensemble.SystemOf(1));
         await member.Archive!.FlushAsync(CancellationToken.None).WaitAsync(ServerSystems.Timeout);
         var segment = ArchiveRun.List(member.Settings.HistoryArchive!.Folder)[0].Segments[^1].Path;
-        Exception? failure = new InvalidOperationException("The callback has not run.");
-        ensemble.SystemOf(1).RegisterOnTermination(() => failure = Record.Exception(() => File.OpenWrite(segment).Dispose()));
+        var failure = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        ensemble.SystemOf(1).RegisterOnTermination(
+            () => failure.SetResult(Record.Exception(() => File.OpenWrite(segment).Dispose())));
 
         await ensemble.StopAsync(1);
 
-        Assert.Null(failure);
+        // A stop waits only for the callback that was registered last, which releases the data folder.
+        Assert.Null(await failure.Task.WaitAsync(ServerSystems.Timeout));
     }
 
     [Theory]
