@@ -32,7 +32,8 @@ internal sealed record ReleasedData(
         Commits.SelectMany(static commit => new[] { $"{commit}-ensemble.tar.br", $"{commit}-single.tar.br" })
             .Append(TailSample));
 
-    private static string Folder => Path.Combine(Repository.Folder, "tests", "Akka.Zab.Compatibility.Tests", "Released");
+    private static string Folder =>
+        Path.Combine(Repository.Folder, "tests", "Akka.Zab.Compatibility.Tests", "Released");
 
     /// <summary>Unpacks one of the archives.</summary>
     public static async Task ExtractAsync(string archive, string into)

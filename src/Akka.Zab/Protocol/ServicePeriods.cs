@@ -16,7 +16,7 @@ internal sealed class ServicePeriods(bool isEnabled)
     /// </summary>
     public int RecordedSince { get; private set; }
 
-    /// <summary>The number of times that the server has stopped serving. Writes of an earlier period are not forwarded.</summary>
+    /// <summary>How often the server has stopped serving. Writes of an earlier period are not forwarded.</summary>
     public int Current { get; private set; }
 
     /// <summary>True if connections are held while the server does not serve.</summary>

@@ -64,7 +64,8 @@ internal sealed class DirectDelivery(PortGuard guard, IHandleEventListener reade
             return false;
         }
         // Akka.Remote adds its acknowledgement of system messages to any frame, and quarantines a peer without one.
-        if (container.Has(1)) reader.Notify(new InboundPayload(Proto.Field(1, Proto.Field(1, container[1])).ToByteString()));
+        if (container.Has(1))
+            reader.Notify(new InboundPayload(Proto.Field(1, Proto.Field(1, container[1])).ToByteString()));
         route.Recipient.Tell(message, route.Sender);
         return true;
     }

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
-using Google.Protobuf;
 
 namespace Akka.Zab.Remoting;
 
@@ -36,7 +35,7 @@ internal sealed class DirectRoute : MinimalActorRef
     public override bool IsLocal => false;
 
     /// <summary>
-    /// Returns a route on the connection to which Akka.Remote writes. Without one, it returns <paramref name="target"/>:
+    /// Returns a route on the connection to which Akka.Remote writes. Without one, it returns the target:
     /// a link cannot change its path later, because its messages would overtake each other.
     /// </summary>
     /// <param name="guard">The guard of this actor system.</param>
@@ -73,10 +72,10 @@ internal sealed class DirectRoute : MinimalActorRef
     // The body is the last field at every level, so that the frame is one head followed by the body.
     private bool TryWrite(int serializer, string manifest, SplitBody body)
     {
-        var payload = 1 + CodedOutputStream.ComputeInt32Size(serializer) + SizeOf(manifest.Length) + SizeOf(body.Length);
-        var envelope = _ends.Length + SizeOf(payload);
+        var payload = Proto.Int32Size(serializer) + Proto.FieldSize(manifest.Length) + Proto.FieldSize(body.Length);
+        var envelope = _ends.Length + Proto.FieldSize(payload);
         Span<byte> head = stackalloc byte[MostTagBytes + _ends.Length + manifest.Length];
-        var at = Proto.WriteHead(head, 1, SizeOf(envelope));
+        var at = Proto.WriteHead(head, 1, Proto.FieldSize(envelope));
         at += Proto.WriteHead(head[at..], 2, envelope);
         _ends.CopyTo(head[at..]);
         at += _ends.Length;
@@ -87,6 +86,4 @@ internal sealed class DirectRoute : MinimalActorRef
         at += Proto.WriteHead(head[at..], 1, body.Length);
         return _connection.WriteLinkFrame(head[..at], body);
     }
-
-    private static int SizeOf(int length) => 1 + CodedOutputStream.ComputeLengthSize(length) + length;
 }

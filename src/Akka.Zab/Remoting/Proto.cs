@@ -47,6 +47,12 @@ internal readonly record struct Proto(ReadOnlyMemory<byte> Bytes)
     /// <summary>Writes a field with a number that is not negative. Returns the number of bytes.</summary>
     public static int WriteInt32(Span<byte> to, int field, int value) => Write(to, (field << 3) | VarInt, value);
 
+    /// <summary>The bytes of a field below 16 whose content has this length.</summary>
+    public static int FieldSize(int length) => Int32Size(length) + length;
+
+    /// <summary>The bytes that <see cref="WriteInt32"/> writes for a field below 16.</summary>
+    public static int Int32Size(int value) => 1 + CodedOutputStream.ComputeInt32Size(value);
+
     public bool Has(int field) => Single(field, Delimited) is not null;
 
     public int Int32(int field) => Single(field, VarInt) is { } bytes ? (int)Decode(bytes.Span, out _) : 0;

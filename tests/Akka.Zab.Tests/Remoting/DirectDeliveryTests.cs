@@ -20,7 +20,8 @@ public sealed class DirectDeliveryTests : IHandleEventListener, IDisposable
     private readonly DirectDelivery _delivery;
 
     public DirectDeliveryTests() => _delivery = new DirectDelivery(
-        new PortGuard(_system, null!, new Address("tcp", "app", "127.0.0.1", 1), ServerSecrets.None, MemberFilter.Check),
+        new PortGuard(
+            _system, null!, new Address("tcp", "app", "127.0.0.1", 1), ServerSecrets.None, MemberFilter.Check),
         this);
 
     public void Dispose() => _system.Dispose();

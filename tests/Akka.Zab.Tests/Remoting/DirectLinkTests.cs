@@ -40,7 +40,8 @@ public sealed class DirectLinkTests
             Tls = true,
             Transport = $$"""
                 enable-ssl = on
-                ssl { authorities = "{{authority.PemFile().Escaped()}}", certificate { {{Authority.Settings(certificate)}} } }
+                ssl.authorities = "{{authority.PemFile().Escaped()}}"
+                ssl.certificate { {{Authority.Settings(certificate)}} }
                 """,
         };
         await ensemble.StartAllAsync();
