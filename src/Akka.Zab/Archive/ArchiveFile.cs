@@ -8,15 +8,25 @@ namespace Akka.Zab.Archive;
 /// <param name="Zxid">For a base, the zxid of its tree; for a segment, the zxid that its first transaction follows.</param>
 /// <param name="Time">A time at which the tree with that zxid was current.</param>
 /// <param name="Path">The file's path.</param>
-/// <param name="Bytes">The file's length.</param>
+/// <param name="Bytes">The file's length, with that of a segment's linked file.</param>
 internal sealed record ArchiveFile(long Zxid, DateTimeOffset Time, string Path, long Bytes)
 {
     /// <summary>Appended to the name of a base until it is complete.</summary>
     public const string PartialExtension = OwnerOnly.PartialExtension;
 
+    /// <summary>Replaces a segment's extension in the name of the journal's file that has its batches.</summary>
+    public const string LinkExtension = ".rows";
+
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
     private static readonly Pattern Base = new("backup", ".zab");
     private static readonly Pattern Segment = new("after", ".segment");
+
+    public static string LinkOf(string segment) => System.IO.Path.ChangeExtension(segment, LinkExtension);
+
+    /// <summary>Returns the linked files in a run's folder whose segments are gone.</summary>
+    public static string[] UnusedLinksIn(string run) => Array.FindAll(
+        Directory.GetFiles(run, $"*{LinkExtension}"),
+        static link => !File.Exists(System.IO.Path.ChangeExtension(link, Segment.Extension)));
 
     public static string NameOfBase(long zxid, DateTimeOffset time) => Base.Format(zxid, time);
 
@@ -26,7 +36,14 @@ internal sealed record ArchiveFile(long Zxid, DateTimeOffset Time, string Path, 
     public static ArchiveFile[] BasesIn(string[] files) => Base.Select(files);
 
     /// <summary>Returns the segments among the files, oldest first.</summary>
-    public static ArchiveFile[] SegmentsIn(string[] files) => Segment.Select(files);
+    public static ArchiveFile[] SegmentsIn(string[] files)
+    {
+        var listed = files.ToHashSet();
+        return Array.ConvertAll(Segment.Select(files), segment =>
+            listed.Contains(LinkOf(segment.Path)) && new FileInfo(LinkOf(segment.Path)) is { Exists: true } link
+                ? segment with { Bytes = segment.Bytes + link.Length }
+                : segment);
+    }
 
     private sealed record Pattern(string Prefix, string Extension)
     {

@@ -10,6 +10,8 @@ internal sealed class ArchiveRetention(ArchiveSettings settings, TimeProvider ti
     {
         foreach (var file in files)
             File.Delete(file.Path);
+        // Linked files go after their segments, so that a reader can tell expiry from damage.
+        Array.ForEach(ArchiveFile.UnusedLinksIn(folder), File.Delete);
         var rest = Directory.GetFileSystemEntries(folder);
         if (!rest.All(static path => Path.GetFileName(path) is RunClock.FileName or Lineage.FileName))
             return;

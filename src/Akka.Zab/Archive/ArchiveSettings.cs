@@ -20,6 +20,9 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
     /// </summary>
     public bool IsBackup { get; init; }
 
+    /// <summary>The SQLite file whose tail the <see cref="JournalLinker"/> may link; null for none.</summary>
+    public string? LinkedJournal { get; init; }
+
     /// <summary>How many bases are kept whatever their age.</summary>
     public int Keep { get; init; } = 1;
 

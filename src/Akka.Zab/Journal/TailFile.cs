@@ -30,16 +30,20 @@ internal sealed class TailFile : IDisposable
     private readonly string _writer;
     private bool _hasReadError;
 
-    public TailFile(string database, long firstRow, long id)
+    /// <param name="database">The path of the SQLite file.</param>
+    /// <param name="firstRow">The file's first row.</param>
+    /// <param name="id">The tail's id; null to accept the one in the file's header.</param>
+    public TailFile(string database, long firstRow, long? id)
     {
         _stream = new FileStream(
             PathOf(database, firstRow), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete,
             BufferBytes);
-        _id = id;
-        _writer = $"{id:x32}";
         _length = _stream.Length;
         Span<byte> header = stackalloc byte[HeaderBytes];
-        HasHeader = TryFill(header) && header.SequenceEqual(Header(id));
+        var isComplete = TryFill(header);
+        _id = id ?? Int64(header[8..]);
+        _writer = $"{_id:x32}";
+        HasHeader = isComplete && header.SequenceEqual(Header(_id));
     }
 
     /// <summary>True if the file starts with the header of this tail.</summary>
@@ -110,37 +114,36 @@ internal sealed class TailFile : IDisposable
     public bool TryRead(long number, bool skips, out JournalRow? row, out bool endsCommit)
     {
         row = null;
-        Span<byte> header = stackalloc byte[RecordHeaderBytes];
-        var isValid = TryFill(header) && IsRecordHeader(header) && Int64(header[16..]) == number;
-        endsCommit = header[32] != 0;
-        long fieldBytes = UInt32(header[8..]), messageBytes = UInt32(header[12..]);
-        if (!isValid || fieldBytes + messageBytes > Math.Min(_length - Position, Array.MaxLength))
+        endsCommit = false;
+        if (ReadHeader(number) is not var (checksum, fieldBytes, messageBytes, isLast))
             return false;
+        endsCommit = isLast;
         if (skips)
         {
             Position += fieldBytes + messageBytes;
             return true;
         }
 
-        byte[] fields = new byte[fieldBytes], message = GC.AllocateUninitializedArray<byte>((int)messageBytes);
-        if (!TryFill(fields) || !TryFill(message)
-            || Checksum.Crc32C(fields, message) != UInt32(header[4..]))
-        {
+        byte[] fields = new byte[fieldBytes], message = GC.AllocateUninitializedArray<byte>(messageBytes);
+        if (!TryFill(fields) || !TryFill(message) || Checksum.Crc32C(fields, message) != checksum)
             return false;
-        }
-
-        var reader = new ByteReader(fields, "A record of the journal's tail");
-        row = new JournalRow
-        {
-            SequenceNumber = number,
-            Timestamp = reader.Int64(),
-            Identifier = reader.Int32(),
-            Manifest = reader.String() ?? "",
-            Tags = reader.String(),
-            WriterUuid = _writer,
-            Message = message,
-        };
+        row = ToRow(number, fields, message);
         return true;
+    }
+
+    /// <summary>Reads the next record up to some bytes of its message, and skips the rest unverified.</summary>
+    /// <returns>The manifest, and the message's first bytes, position and length.</returns>
+    /// <exception cref="InvalidDataException">The record's header is invalid, or has another number.</exception>
+    public (string Manifest, byte[] Start, long Position, int Length) ReadHead(long number, int maxBytes)
+    {
+        var (_, fieldBytes, messageBytes, _) = ReadHeader(number)
+            ?? throw new InvalidDataException($"Row {number} in {_stream.Name} is damaged.");
+        byte[] fields = new byte[fieldBytes], start = new byte[Math.Min(maxBytes, messageBytes)];
+        var position = Position + fieldBytes;
+        _stream.ReadExactly(fields);
+        _stream.ReadExactly(start);
+        Position = position + messageBytes;
+        return (ToRow(number, fields, start).Manifest, start, position, messageBytes);
     }
 
     /// <summary>False if nothing was ever written after the file's header.</summary>
@@ -169,6 +172,31 @@ internal sealed class TailFile : IDisposable
         Span<byte> salt = stackalloc byte[8];
         BinaryPrimitives.WriteInt64LittleEndian(salt, id);
         return Checksum.Crc32C(salt, header[4..RecordHeaderBytes]);
+    }
+
+    private (uint Checksum, int FieldBytes, int MessageBytes, bool EndsCommit)? ReadHeader(long number)
+    {
+        Span<byte> header = stackalloc byte[RecordHeaderBytes];
+        var isValid = TryFill(header) && IsRecordHeader(header) && Int64(header[16..]) == number;
+        long fieldBytes = UInt32(header[8..]), messageBytes = UInt32(header[12..]);
+        return isValid && fieldBytes + messageBytes <= Math.Min(_length - Position, Array.MaxLength)
+            ? (UInt32(header[4..]), (int)fieldBytes, (int)messageBytes, header[32] != 0)
+            : null;
+    }
+
+    private JournalRow ToRow(long number, byte[] fields, byte[] message)
+    {
+        var reader = new ByteReader(fields, "A record of the journal's tail");
+        return new JournalRow
+        {
+            SequenceNumber = number,
+            Timestamp = reader.Int64(),
+            Identifier = reader.Int32(),
+            Manifest = reader.String() ?? "",
+            Tags = reader.String(),
+            WriterUuid = _writer,
+            Message = message,
+        };
     }
 
     private bool IsRecordHeader(ReadOnlySpan<byte> bytes) => UInt32(bytes) == HeaderChecksum(bytes, _id);

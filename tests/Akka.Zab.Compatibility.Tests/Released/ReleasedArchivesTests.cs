@@ -33,6 +33,10 @@ public sealed class ReleasedArchivesTests : IDisposable
         ? RestoresAsync(release, "gone= größe=one", "history", "--at", "0x10000000a")
         : RestoresAsync(release, "gone=soon größe=one", "history", "--at", "0x100000007");
 
+    [Fact]
+    public Task A_history_whose_last_change_is_in_a_linked_file_is_verified_and_restored() =>
+        RestoresAsync(ReleasedData.NextFormat, "größe=two", "history");
+
     [Theory]
     [MemberData(nameof(Releases))]
     public async Task A_history_keeps_its_authors(string release)

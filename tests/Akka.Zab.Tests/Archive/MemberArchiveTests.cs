@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 using Akka.Zab.Replica;
 using Akka.Zab.TestKit;
 
@@ -72,6 +73,52 @@ public sealed class MemberArchiveTests : IDisposable
 
         // A stop waits only for the callback that was registered last, which releases the data folder.
         Assert.Null(await failure.Task.WaitAsync(ServerSystems.Timeout));
+    }
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task The_history_but_no_backup_finds_its_batches_in_the_full_files_of_the_tail(string authors)
+    {
+        await using var ensemble = await InMemoryEnsemble.StartAsync(
+            servers: 3, $"akka.zab {{ backup.folder = \"{backups.Escaped()}\", history.authors = {authors} }}");
+        await using var client = await ensemble.ConnectAsync();
+        for (var i = 0; i < 14; i++)
+            await client.CreateAsync($"/{i}", new byte[900_000 + i]);
+        var member = Zab.Get(ensemble.SystemOf(await ensemble.WaitForLeaderAsync()));
+        // The backups' feed also waits for the journal.
+        await Task.WhenAll(member.Archives.Feeds.Select(static feed => feed.FlushAsync()))
+            .WaitAsync(ServerSystems.Timeout);
+        var batches = member.Archive!.Reader.Forwards(0).ToDictionary(static batch => batch.LastZxid);
+        var (history, backup) = (member.Archives.Workers[0].Settings, member.Archives.Workers[1].Settings);
+
+        var files = TailBatches.FullFiles(history.LinkedJournal!, fromZxid: 0);
+
+        Assert.Null(backup.LinkedJournal);
+        Assert.NotEmpty(files);
+        foreach (var file in files)
+        {
+            var bytes = await File.ReadAllBytesAsync(file.Path);
+            foreach (var (zxid, position, size) in file.Batches)
+            {
+                byte[] expected = [.. batches[zxid].Authors ?? [], .. batches[zxid].Bytes];
+                Assert.True(bytes.AsSpan((int)position, size).SequenceEqual(expected));
+            }
+
+            var first = file.Batches[0].LastZxid;
+            Assert.Equal(file.Path, TailBatches.FullFiles(history.LinkedJournal!, first)[0].Path);
+            Assert.DoesNotContain(TailBatches.FullFiles(history.LinkedJournal!, first + 1), f => f.Path == file.Path);
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("akka.zab.reconfig = on")]
+    public async Task The_only_voter_keeps_two_copies(string settings)
+    {
+        await using var ensemble = await InMemoryEnsemble.StartAsync(settings: settings);
+
+        Assert.Null(Assert.Single(Zab.Get(ensemble.SystemOf(1)).Archives.Workers).Settings.LinkedJournal);
     }
 
     [Theory]
