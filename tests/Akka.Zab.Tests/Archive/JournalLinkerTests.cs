@@ -205,6 +205,7 @@ public sealed class JournalLinkerTests : IDisposable
     public void A_reader_takes_a_link_that_has_gone_with_its_segment_for_expired()
     {
         Burst();
+        _member.Kill();
         var segment = _member.Segments[0];
         ArchiveRetention.Delete([segment], Path.GetDirectoryName(segment.Path)!);
 
