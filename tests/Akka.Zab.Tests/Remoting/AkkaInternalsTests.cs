@@ -27,7 +27,7 @@ public sealed class AkkaInternalsTests
             """);
         // The first region or proxy starts the guardian of sharding.
         await ClusterSharding.Get(system).StartProxyAsync("a", null!, HashCodeMessageExtractor.Create(1, _ => null));
-        var packages = Directory.GetFiles(AppContext.BaseDirectory, "Akka.*.dll")
+        var packages = Directory.GetFiles(AppContext.BaseDirectory, "Akka*.dll")
             .Select(static file => System.Reflection.Assembly.Load(Path.GetFileNameWithoutExtension(file))).ToList();
 
         AkkaLookups.RequireFields();
