@@ -8,6 +8,9 @@ internal static class RowFormat
     /// <summary>Stored with every row; never changed.</summary>
     public const int SerializerId = 0x5A4142;
 
+    /// <summary>The size from which the journal's tail starts a new file.</summary>
+    public const int TailFileBytes = 4 << 20;
+
     /// <summary>The value of a row's first four bytes. It covers the manifest, so that a wrong kind is found.</summary>
     public static uint ChecksumOf(string manifest, ReadOnlySpan<byte> row)
     {

@@ -31,14 +31,11 @@ internal sealed class JournalLinker(
     ArchiveSettings settings, ArchiveFolderWriter files, IArchiveJournal journal, ArchiveHealth health,
     TimeProvider time)
 {
-    /// <summary>The size of the journal's files.</summary>
-    public const int FileBytes = 4 << 20;
-
     // A step with less was started by the feed's timer, so no file would fill in time.
     private const int BurstBytes = 256 << 10;
 
     // A burst starts within a file, which cannot be linked, so the next one is full only after twice its size.
-    private readonly long _maxPendingBytes = Math.Min(3 * FileBytes, settings.MaxQueueBytes);
+    private readonly long _maxPendingBytes = Math.Min(3 * RowFormat.TailFileBytes, settings.MaxQueueBytes);
 
     // Retention deletes whole segments, so a small archive needs smaller ones.
     private bool _isEnabled = settings is { LinkedJournal: not null, SegmentBytes: ArchiveSettings.MaxSegmentBytes };
@@ -54,7 +51,7 @@ internal sealed class JournalLinker(
         var startsWaiting = files.PendingBytes == addedBytes;
         if (!_isEnabled || (startsWaiting && addedBytes < BurstBytes))
             return false;
-        if ((files.PendingBytes >= FileBytes && LinkFullFiles()) || startsWaiting)
+        if ((files.PendingBytes >= RowFormat.TailFileBytes && LinkFullFiles()) || startsWaiting)
             _waitingSince = time.GetTimestamp();
         return _isEnabled && files.PendingBytes < _maxPendingBytes && Remaining > TimeSpan.Zero;
     }

@@ -102,7 +102,7 @@ public sealed class JournalLinkerTests : IDisposable
     [Fact]
     public void Batches_wait_for_at_most_three_files()
     {
-        for (var i = 0; i <= 3 * JournalLinker.FileBytes / Large; i++)
+        for (var i = 0; i <= 3 * RowFormat.TailFileBytes / Large; i++)
         {
             Assert.Equal(0, _member.Reader.LastZxid());
             _member.Write(Large);
