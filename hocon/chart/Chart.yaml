@@ -1,5 +1,5 @@
 apiVersion: v2
 name: zab
 description: An Akka.Zab ensemble with TLS, a superuser and scheduled backups.
-version: 0.15.0
-appVersion: 0.15.0
+version: 0.16.0
+appVersion: 0.16.0

@@ -232,7 +232,7 @@ public class MembersTests
             () => Assert.DoesNotContain("warning", unchanged),
             () => Assert.Contains($"warning: the address of server {moved} changed from {old} to {typo}.", changed),
             () => Assert.Contains($"server.{moved}={typo}:1", changed),
-            () => Assert.Contains("0.14", help));
+            () => Assert.Contains("'zab members set' makes no check", help));
     }
 
     [Fact]

@@ -17,18 +17,18 @@ internal sealed record ReleasedData(
     int Servers, string[] Sets, Dictionary<string, JsonElement[]> Tree, ReleasedSession[] Sessions,
     Dictionary<string, string> Next)
 {
-    /// <summary>Stands for a commit in the names of samples that no release has written yet.</summary>
-    public const string NextFormat = "format4";
+    /// <summary>Stands for a commit in the names of samples that were written before their format was released.</summary>
+    public const string Format4 = "format4";
 
     /// <summary>A killed server in format 4: its journal has a deleted row, a marker and a tail of several files.</summary>
-    private const string TailSample = $"{NextFormat}-tail.tar.br";
+    private const string TailSample = $"{Format4}-tail.tar.br";
 
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
 
     /// <summary>The commits of all releases. The last one counts even before its data is added.</summary>
     public static IEnumerable<string> Commits => Directory.GetFiles(Folder, "*.tar.br")
         .Select(static file => Path.GetFileName(file).Split('-')[0])
-        .Except([NextFormat]).Union([Release.LastCommit]).Order();
+        .Except([Format4]).Union([Release.LastCommit]).Order();
 
     /// <summary>The archives of data folders, of which every release must have two.</summary>
     public static TheoryData<string> Folders => new(

@@ -31,8 +31,7 @@ internal static class MembersCommand
 
     private const string AddDetails = """
         A new voter must already follow the leader, at exactly this address. The command waits up to 10 s for that,
-        and otherwise changes nothing. A leader of release 0.14 makes no check of new voters, nor does
-        'zab members set'.
+        and otherwise changes nothing. 'zab members set' makes no check of new voters.
 
         A voter's new address is not checked either. The command warns with the old and the new address.
 

@@ -35,7 +35,7 @@ public sealed class ReleasedArchivesTests : IDisposable
 
     [Fact]
     public Task A_history_whose_last_change_is_in_a_linked_file_is_verified_and_restored() =>
-        RestoresAsync(ReleasedData.NextFormat, "größe=two", "history");
+        RestoresAsync(ReleasedData.Format4, "größe=two", "history");
 
     [Theory]
     [MemberData(nameof(Releases))]

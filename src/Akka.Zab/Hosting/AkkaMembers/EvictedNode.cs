@@ -46,7 +46,7 @@ internal sealed record EvictedNode(EvictionRecord Record, DateTimeOffset At)
                (DateTimeOffset)eviction["at"]!),
     ];
 
-    /// <summary>Returns an entry of a server's reply. The last release's <c>zab</c> shows it as a member.</summary>
+    /// <summary>Returns an entry of a server's reply: a member, with the eviction as a further field.</summary>
     public JsonObject ToJson()
     {
         var entry = new AkkaMember(Record.Node, [], "Evicted", IsReachable: false).ToJson();

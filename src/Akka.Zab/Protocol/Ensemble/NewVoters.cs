@@ -9,8 +9,8 @@ namespace Akka.Zab.Protocol;
 /// without voting, so that one failure fewer stops all writes. ZooKeeper's own request has no such check.
 /// </summary>
 /// <remarks>
-/// A request asks for the check by writing <c>running.ID=</c> for <c>server.ID=</c>. ZooKeeper and every release
-/// ignore the text before the dot, so a leader that lacks the check still accepts the request.
+/// A request asks for the check by writing <c>running.ID=</c> for <c>server.ID=</c>. ZooKeeper ignores the text
+/// before the dot, so it accepts the request without the check.
 /// </remarks>
 internal static class NewVoters
 {
