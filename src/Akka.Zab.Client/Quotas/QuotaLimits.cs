@@ -71,6 +71,8 @@ internal readonly record struct QuotaUsage(long Count, long Bytes)
 {
     public static QuotaUsage operator +(in QuotaUsage a, in QuotaUsage b) => new(a.Count + b.Count, a.Bytes + b.Bytes);
 
+    public static QuotaUsage operator -(in QuotaUsage a, in QuotaUsage b) => new(a.Count - b.Count, a.Bytes - b.Bytes);
+
     /// <summary>Reads the text of a <c>zookeeper_stats</c> znode.</summary>
     public static QuotaUsage Parse(ReadOnlySpan<byte> data)
     {

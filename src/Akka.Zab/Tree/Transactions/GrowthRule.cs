@@ -28,7 +28,9 @@ internal static class GrowthRule
         var after = head.Footprint;
         head.Undo(savepoint);
 
-        var reserve = after - before <= SmallEphemeralBytes && AddsOnlyEphemerals(txn) ? maxBytes / EphemeralReserve : 0;
+        var reserve = AddsOnly(txn, static create => EvictionReserve.Admits(create.Path, create.Data))
+            ? maxBytes / EvictionReserve.TreeDivisor
+            : after - before <= SmallEphemeralBytes && AddsOnly(txn, IsEphemeral) ? maxBytes / EphemeralReserve : 0;
         return after > before && after - reserve > maxBytes;
     }
 
@@ -36,10 +38,13 @@ internal static class GrowthRule
     public static int LargestPart(MultiTxn multi) =>
         multi.Parts.Index().MaxBy(static part => Footprint.MostAddedBy(part.Item)).Index;
 
-    private static bool AddsOnlyEphemerals(Txn txn) => txn switch
+    private static bool IsEphemeral(CreateTxn create) =>
+        create.EphemeralOwner != 0 || create.Lifetime == HeadStat.Container;
+
+    private static bool AddsOnly(Txn txn, Func<CreateTxn, bool> matches) => txn switch
     {
-        CreateTxn create => create.EphemeralOwner != 0 || create.Lifetime == HeadStat.Container,
-        MultiTxn multi => Array.TrueForAll(multi.Parts, AddsOnlyEphemerals),
+        CreateTxn create => matches(create),
+        MultiTxn multi => Array.TrueForAll(multi.Parts, part => AddsOnly(part, matches)),
         _ => Footprint.MostAddedBy(txn) == 0,
     };
 }

@@ -13,12 +13,13 @@ internal sealed partial class TreeEdit
     public List<(string Path, string Usage)>? OverQuota { get; init; }
 
     /// <summary>Whether a hard limit forbids to add this to a znode, or to make it with this.</summary>
-    internal bool IsForbidden(ReadOnlySpan<char> path, in QuotaUsage more)
+    /// <remarks>The usage may exceed each limit by <paramref name="reserve"/>.</remarks>
+    internal bool IsForbidden(ReadOnlySpan<char> path, in QuotaUsage more, in QuotaUsage reserve = default)
     {
         for (; state.Quotas.Count > 0 && path.Length > 1; path = PathRules.ParentOf(path))
         {
             ref readonly var quota = ref state.Quotas.Find(new PathProbe(path));
-            if (!Unsafe.IsNullRef(in quota) && quota.Limits.Forbids(quota.Usage, more))
+            if (!Unsafe.IsNullRef(in quota) && quota.Limits.Forbids(quota.Usage - reserve, more))
                 return true;
         }
 
