@@ -51,6 +51,8 @@ internal static class AkkaLookups
     {
         public const string SingletonManager = "Akka.Cluster.Tools.Singleton.ClusterSingletonManager";
         public const string ShardRegion = "Akka.Cluster.Sharding.ShardRegion";
+        public const string DDataCoordinator = "Akka.Cluster.Sharding.DDataShardCoordinator";
+        public const string PersistentCoordinator = "Akka.Cluster.Sharding.PersistentShardCoordinator";
         public const string InitJoin = "Akka.Cluster.InternalClusterAction+InitJoin";
         public const string InitJoinAck = "Akka.Cluster.InternalClusterAction+InitJoinAck";
         public const string Disassociated = "Akka.Remote.EndpointDisassociatedException";
@@ -103,6 +105,7 @@ internal static class AkkaLookups
 
         public static readonly FieldInfo? LeaseName = Type.GetType(Manager)?.GetField("_singletonLeaseName", Private);
         public static readonly FieldInfo? Lease = Type.GetType(Manager)?.GetField("_lease", Private);
+        public static readonly FieldInfo? Margin = Type.GetType(Manager)?.GetField("_removalMargin", Private);
         public static readonly PropertyInfo? Role = Type.GetType(Settings)?.GetProperty("Role");
         public static readonly PropertyInfo? LeaseSettings = Type.GetType(Settings)?.GetProperty("LeaseSettings");
     }
@@ -117,6 +120,13 @@ internal static class AkkaLookups
         public static readonly FieldInfo? LeaseSettings = Type.GetType(Settings)?.GetField("LeaseSettings");
         public static readonly MethodInfo? WithLease =
             Type.GetType(Settings)?.GetMethod("WithLeaseSettings", [typeof(LeaseUsageSettings)]);
+
+        // Both kinds of coordinator keep their common logic in one object, which has the margin.
+        public static readonly FieldInfo? DDataLogic =
+            Type.GetType($"{Names.DDataCoordinator}, Akka.Cluster.Sharding")?.GetField("_baseImpl", Private);
+        public static readonly FieldInfo? PersistentLogic =
+            Type.GetType($"{Names.PersistentCoordinator}, Akka.Cluster.Sharding")?.GetField("_baseImpl", Private);
+        public static readonly FieldInfo? Margin = DDataLogic?.FieldType.GetField("_removalMargin", Private);
     }
 
     public static class Persistence

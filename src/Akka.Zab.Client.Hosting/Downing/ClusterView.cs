@@ -23,5 +23,13 @@ internal sealed record ClusterView(
 
         /// <summary>True if it calls <c>WithZabDowning</c>.</summary>
         public bool IsEarly { get; init; }
+
+        public bool IsLeaving { get; init; }
+
+        /// <summary>True if it has no permit, and its port seems closed. That is no proof of a crash.</summary>
+        public bool SeemsCrashed { get; init; }
+
+        /// <summary>True if it has the observer's host name.</summary>
+        public bool IsNeighbour { get; init; }
     }
 }

@@ -15,6 +15,7 @@ internal sealed class EvictingNode : IExtension
     private readonly ILoggingAdapter _log;
     private readonly bool _isEarly;
     private readonly NodeZnodes? _znodes;
+    private readonly PermitKeeper? _permit;
     private bool _abstains;
 
     private EvictingNode(ExtendedActorSystem system)
@@ -22,14 +23,17 @@ internal sealed class EvictingNode : IExtension
         _cluster = Cluster.Cluster.Get(system);
         _log = Logging.GetLogger(system, typeof(EvictingNode));
         _isEarly = _cluster.SelfRoles.Contains(ClusterNames.EarlyDowningRole);
-        if (EvictionSettings.FindObstacle(_cluster) is { } obstacle) Abstain(obstacle);
-        // The role of WithZabDowning promises a znode, also to nodes of the last release.
-        if (!_abstains || _isEarly)
+        var config = system.Settings.Config;
+        if (EvictionSettings.FindObstacle(config, system.Name) is { } obstacle) Abstain(obstacle);
+        else
         {
             var znodes = _znodes = new NodeZnodes(_cluster, _log);
-            system.SystemActorOf(Props.Create(() => new EvictionActor(znodes)), EvictionActor.Name);
+            if (SeedNodeSettings.HasSeedNodes(config)) _permit = new PermitKeeper(_cluster, znodes);
+            var margin = new RemovalMargin(_cluster.DowningProvider.DownRemovalMargin, _log);
+            if (config.GetString("akka.cluster.down-removal-margin") is null or "off")
+                ActorPlugins.Add(system.ActorPipelineResolver, margin);
+            system.SystemActorOf(Props.Create(() => new EvictionActor(znodes, margin)), EvictionActor.Name);
         }
-        if (_isEarly) system.SystemActorOf(Props.Create(static () => new MarginActor()), "zab-removal-margin");
         ParticipationActor.Start(system, () => TakesPart ? _znodes!.FullFolder : Participation.NoFolder);
         ActorPlugins.Add(system.ActorPipelineResolver, new LeaseGuard(this));
         NodeHealth.Register(_cluster);
@@ -44,9 +48,15 @@ internal sealed class EvictingNode : IExtension
     /// <summary>True if this node takes part, and has no znode or no server.</summary>
     public bool IsDisconnected => TakesPart && !_znodes!.IsConnected;
 
+    /// <summary>What the servers refuse of this node's evictions and permits; null if nothing.</summary>
+    public string? Refusal => _znodes?.Refusal;
+
     private bool TakesPart => !Volatile.Read(ref _abstains) && _znodes is { IsRefused: false };
 
     public static EvictingNode Of(ActorSystem system) => system.WithExtension<EvictingNode, Provider>();
+
+    /// <inheritdoc cref="PermitKeeper.Cover"/>
+    public void Cover(ZabSessions sessions) => _permit?.Cover(sessions);
 
     /// <summary>Leaves the cluster to Akka's resolver, for as long as this node is a member.</summary>
     /// <param name="reason">The end of a sentence that starts with "because".</param>

@@ -5,6 +5,9 @@ namespace Akka.Zab.Hosting;
 /// <summary>Why a node is evicted.</summary>
 internal enum EvictionReason
 {
+    /// <summary>Its permit has expired, and its port is closed.</summary>
+    Crashed,
+
     /// <summary>It calls <c>WithZabDowning</c>, is unreachable, and its session has ended.</summary>
     Expired,
 
@@ -35,6 +38,7 @@ internal sealed record Eviction(UniqueAddress Node, EvictionReason Reason)
     /// <summary>The reason, as the record and the log give it.</summary>
     public string Explanation => Reason switch
     {
+        EvictionReason.Crashed => "Its permit had expired, and it accepted no connection.",
         EvictionReason.Expired => "It was unreachable when its session ended.",
         EvictionReason.Gone => "It stayed unreachable, and its znode was gone.",
         EvictionReason.NoSession => "It had no session, so it could hold no lease.",

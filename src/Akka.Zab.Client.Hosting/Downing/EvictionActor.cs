@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Remote;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Hosting;
@@ -18,23 +20,33 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RecordLifetime = TimeSpan.FromDays(1);
 
+    // A node seems cut off for a moment after a pause.
+    private static readonly TimeSpan TimeToResume = TimeSpan.FromSeconds(1);
+
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeZnodes _znodes;
     private readonly PeerWatches _peers;
     private readonly EvictionPlanner _planner;
+    private readonly RemovalMargin _margin;
+    private readonly LeasedMembers _leased;
     private Accusation[] _accusations = [];
+    private TimeSpan? _cutOffAt;
     private bool _hasBeenUp;
     private bool _isWriting;
 
-    public EvictionActor(NodeZnodes znodes)
+    public EvictionActor(NodeZnodes znodes, RemovalMargin margin)
     {
-        _znodes = znodes;
-        _peers = new PeerWatches(znodes);
+        var self = Self;
+        (_znodes, _margin) = (znodes, margin);
+        _peers = new PeerWatches(znodes, onFault: () => self.Tell(new Tick(), ActorRefs.NoSender));
+        _leased = new LeasedMembers(_cluster.StableAfter());
         _planner = new EvictionPlanner(new EvictionRules(_cluster.StableAfter(), znodes.SessionTimeout));
         Receive<Tick>(_ => OnTick());
         Receive<Written>(OnWritten);
         Receive<int>(OnEvictionRelayed);
+        Receive<DisassociatedEvent>(ended => OnConnectionEnded(ended.RemoteAddress));
+        Receive<AssociationErrorEvent>(failed => OnConnectionEnded(failed.RemoteAddress));
         if (Accusation.FindEvent("A node with broken links may evict several healthy ones.", _log) is { } accusations)
             Receive(accusations, change => { _accusations = Accusation.ListedBy(change); });
         Receive<ClusterEvent.IMemberEvent>(OnMemberEvent);
@@ -43,9 +55,13 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
     protected override void PreStart()
     {
         _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
+        Context.System.EventStream.Subscribe<DisassociatedEvent>(Self);
+        Context.System.EventStream.Subscribe<AssociationErrorEvent>(Self);
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Interval);
     }
 
@@ -78,10 +94,13 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         _hasBeenUp |= _cluster.SelfMember.IsCounted();
         var state = _cluster.State;
         Member[] active = [.. state.Members.Where(ClusterMembers.IsActive)];
+        _margin.Set(isShort: _leased.Observe(
+            state.Members.Where(CanHostActors).Select(member => (member.UniqueAddress, HasLeases(member))), Now));
         DownEvicted(active);
+        StopActorsIfCutOff(active);
         // The planner sees the time of Akka's resolver as a disconnection, and so waits again afterwards.
         var mayEvict = _znodes.IsConnected && _znodes.Own.IsLoaded && Participation.Of(_cluster).IsEvicting;
-        var chosen = _planner.Observe(ViewOf(state, active, mayEvict), Context.System.Scheduler.MonotonicClock);
+        var chosen = _planner.Observe(ViewOf(state, active, mayEvict), Now);
         if (_isWriting || !mayEvict) return;
         Eviction[] evictions =
             [.. chosen, .. _peers.Returned.Select(static node => new Eviction(node, EvictionReason.Downed))];
@@ -89,6 +108,27 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         _isWriting = true;
         _znodes.TryEvictAsync(evictions).PipeTo(
             Self, success: isRecorded => new Written(isRecorded ? evictions : []), failure: _ => new Written([]));
+    }
+
+    // A node that joins has not heard the member yet, and only its own first heartbeat keeps that available.
+    private void OnConnectionEnded(Address address)
+    {
+        var state = _cluster.State;
+        if (state.Members.FirstOrDefault(member => member.Address == address) is { } peer
+            && _cluster.SelfMember.IsCounted() && !Misses(peer) && !state.Unreachable.Contains(peer))
+        {
+            _peers.PortOf(peer.UniqueAddress)?.OnHungUp(Now);
+        }
+    }
+
+    // With WithZabDowning, the others evict such a node before its leases are lost, and PostStop should precede that.
+    private void StopActorsIfCutOff(Member[] active)
+    {
+        var permit = NodePermit.Of(Context.System);
+        var isCutOff = _cluster.SelfRoles.Contains(ClusterNames.EarlyDowningRole) && !permit.IsValid
+            && !_znodes.IsConnected && active.Any(member => IsPeer(member) && Misses(member));
+        _cutOffAt = isCutOff ? _cutOffAt ?? Now : null;
+        if (Now - _cutOffAt >= TimeToResume) permit.LoseHolds();
     }
 
     private void OnWritten(Written written)
@@ -131,6 +171,7 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
             _log.Warning("Downing {0}. {1}", member.Address, Describe(_peers.Find(member.UniqueAddress)!));
             RelayEviction(member);
             _cluster.Down(member.Address);
+            if (!Misses(member)) ApplicationFailureDetector.AccuseIfClosedAsync(_cluster, member).Forget();
         }
         if (evicted.Length == 0) return;
         // A server that has failed with them would keep them from being removed.
@@ -154,11 +195,23 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
             {
                 IsUp = member.Status == MemberStatus.Up,
                 IsEarly = member.HasRole(ClusterNames.EarlyDowningRole),
+                IsLeaving = member.Status == MemberStatus.Leaving,
+                SeemsCrashed = _peers.PortOf(member.UniqueAddress)!.SeemsClosed(isConnected && watch.LacksPermit, Now),
+                IsNeighbour = member.Address.Host == self.Address.Host,
             };
         var own = active.Where(member => IsPeer(member) && Misses(member))
             .Select(member => new Accusation(self, member.UniqueAddress));
         return new ClusterView(self, _cluster.SelfMember.Status, isConnected, [.. peers], [.. _accusations, .. own]);
     }
+
+    private static bool CanHostActors(Member member) =>
+        member.Status != MemberStatus.Joining && !member.IsServer() && !member.HasRole(ClusterMembers.PlainSeedRole);
+
+    // Only a node whose leases are in this folder creates its znode there, and only such a node is evicted.
+    private bool? HasLeases(Member member) =>
+        Participation.Of(_cluster).Abstains(member.UniqueAddress) ? false
+        : !IsPeer(member) || _peers.Find(member.UniqueAddress) is { HasZnode: true } or { IsEvicted: true } ? true
+        : null;
 
     private bool IsPeer(Member member) =>
         !member.IsServer() && !member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);

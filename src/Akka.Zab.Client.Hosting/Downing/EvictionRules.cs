@@ -17,15 +17,23 @@ internal sealed record EvictionRules(TimeSpan StableAfter, TimeSpan SessionTimeo
         if (self.Status is not (MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining)) return [];
         var isUp = self.Status == MemberStatus.Up;
         var wait = isUp ? StableAfter : 2 * StableAfter;
-        var remaining = 1 + others.Count(static other => other.Peer is { HasZnode: true, IsUnreachable: false });
+        var remaining = 1 + others.Count(
+            static other => other.Peer is { HasZnode: true, IsUnreachable: false, SeemsCrashed: false });
         var mayHurry = 2 * remaining > others.Count && self.Connected >= wait / 2;
         return
         [
             .. from other in others
-               let reason = other.Peer.HasZnode ? WithSession(other) : WithoutSession(other)
+               let reason = HasCrashed(other.Peer) ? EvictionReason.Crashed
+                   : other.Peer.HasZnode ? WithSession(other)
+                   : WithoutSession(other)
                where reason is not null
                select new Eviction(other.Peer.Address, reason.Value),
         ];
+
+        // A node that has left closes its port before the gossip says so. One that starts need not wait for the earlier
+        // process of its own host.
+        bool HasCrashed(ClusterView.Peer peer) => peer.SeemsCrashed && (peer.IsUnreachable || !peer.IsLeaving)
+            && (mayHurry || (!isUp && peer.IsNeighbour));
 
         EvictionReason? WithoutSession(Suspect other)
         {

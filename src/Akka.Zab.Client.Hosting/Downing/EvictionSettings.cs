@@ -36,25 +36,24 @@ internal static class EvictionSettings
     }
 
     /// <summary>Returns the provider that ours hides: Akka's resolver, unless the settings append another.</summary>
-    public static Type HiddenProvider(Cluster.Cluster cluster)
+    public static Type HiddenProvider(Config config, string systemName)
     {
-        var config = cluster.System.Settings.Config;
         for (var layer = config; layer is not null; layer = layer.Fallback)
         {
             if (layer.GetString(ProviderKey) is not { } name || name == OurProvider) continue;
             var chosen = ConfigurationFactory.ParseString($"{ProviderKey} = {HoconText.Of(name)}").WithFallback(config);
-            return new ClusterSettings(chosen, cluster.System.Name).DowningProviderType;
+            return new ClusterSettings(chosen, systemName).DowningProviderType;
         }
         return typeof(SplitBrainResolverProvider);
     }
 
     /// <summary>Returns what in a node's final settings rules evictions out; null if nothing does.</summary>
-    public static string? FindObstacle(Cluster.Cluster cluster)
+    public static string? FindObstacle(Config config, string systemName)
     {
-        var config = cluster.System.Settings.Config;
-        var provider = cluster.Settings.DowningProviderType;
+        var settings = new ClusterSettings(config, systemName);
+        var provider = settings.DowningProviderType;
         if (provider != typeof(ZabDowningProvider)
-            || (provider = HiddenProvider(cluster)) != typeof(SplitBrainResolverProvider))
+            || (provider = HiddenProvider(config, systemName)) != typeof(SplitBrainResolverProvider))
         {
             return $"its settings name the downing provider {provider.Name}";
         }
@@ -65,7 +64,7 @@ internal static class EvictionSettings
         }
         if (LeaseDefaults.Keys.FirstOrDefault(key => !LeaseDefaults.IsOurs(config.GetString(key))) is { } lease)
             return $"{lease} does not name the ensemble's lease";
-        return cluster.SelfRoles.Contains(ClusterNames.EvictingRole)
+        return settings.Roles.Contains(ClusterNames.EvictingRole)
             ? null
             : $"a later setting of {Roles} has removed the role {ClusterNames.EvictingRole}";
     }

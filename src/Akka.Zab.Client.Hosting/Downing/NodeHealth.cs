@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
+using Akka.Zab.Client.Leadership;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Hosting;
@@ -30,8 +31,11 @@ internal static class NodeHealth
         if (node.IsEvicted) return HealthCheckResult.Unhealthy("The ensemble has evicted this node.");
         if (node.IsDisconnected && FindProblem(Cluster.Cluster.Get(system)) is { } isolation)
             return HealthCheckResult.Unhealthy($"{isolation} It has no session either.");
-        return await LeaseAccess.Of(system).FindProblemAsync(cancellationToken).ConfigureAwait(false) is { } problem
-            ? new HealthCheckResult(problem.IsOutage ? WithoutServers(system) : HealthStatus.Unhealthy, problem.Text)
+        if (await LeaseAccess.Of(system).FindProblemAsync(cancellationToken).ConfigureAwait(false) is { } problem)
+            return new(problem.IsOutage ? WithoutServers(system) : HealthStatus.Unhealthy, problem.Text);
+        var wait = NodePermit.Of(system).IsValid ? null : "This node's singletons and shards wait for its permit. ";
+        return $"{wait}{node.Refusal}".Trim() is { Length: > 0 } text
+            ? HealthCheckResult.Degraded(text)
             : HealthCheckResult.Healthy();
     }
 

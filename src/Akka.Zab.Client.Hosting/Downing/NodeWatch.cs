@@ -1,40 +1,56 @@
+using Akka.Cluster;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>Follows one node's ephemeral znode and its eviction record. Thread-safe.</summary>
+/// <summary>Follows one node's ephemeral znode, its permit and its eviction record. Thread-safe.</summary>
 internal sealed class NodeWatch : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private volatile ZnodeState? _presence;
+    private volatile ZnodeState? _permit;
     private volatile ZnodeState? _record;
 
     /// <param name="sessions">The sessions that read the znodes.</param>
-    /// <param name="presencePath">The path of the ephemeral znode.</param>
-    /// <param name="recordPath">The path of the record.</param>
+    /// <param name="paths">Their paths.</param>
+    /// <param name="node">The node.</param>
     /// <param name="onFailure">Receives each failure of a read, which is then repeated.</param>
-    public NodeWatch(ZabSessions sessions, string presencePath, string recordPath, Action<Exception> onFailure)
+    /// <param name="onFault">Called after a change, if the node lacks its permit or is evicted.</param>
+    public NodeWatch(
+        ZabSessions sessions, NodePaths paths, UniqueAddress node, Action<Exception> onFailure, Action? onFault)
     {
         var policy = new FollowPolicy(FollowScope.Copy, FollowScope.Copy) { Observe = onFailure };
         var stop = _stop.Token;
-        Task.Run(() => FollowAsync(presencePath, state => _presence = state), stop).Forget();
-        Task.Run(() => FollowAsync(recordPath, state => _record = state), stop).Forget();
+        Task.Run(() => FollowAsync(paths.PresenceOf(node), state => _presence = state), stop).Forget();
+        Task.Run(() => FollowAsync(paths.PermitOf(node), state => _permit = state), stop).Forget();
+        Task.Run(() => FollowAsync(paths.RecordOf(node), state => _record = state), stop).Forget();
 
         async Task FollowAsync(string path, Action<ZnodeState> publish)
         {
             var states = new SessionSource(sessions).FollowAsync(
                 (zab, token) => zab.WatchZnodeAsync(path, rechecks: false, token), policy, stop);
-            await foreach (var state in states.ConfigureAwait(false)) publish(state);
+            await foreach (var state in states.ConfigureAwait(false))
+            {
+                publish(state);
+                if (IsLoaded && (LacksPermit || IsEvicted)) onFault?.Invoke();
+            }
         }
     }
 
-    /// <summary>True once both znodes have been read.</summary>
-    public bool IsLoaded => _presence is not null && _record is not null;
+    /// <summary>The data of a node's ephemeral znode from its first permit on.</summary>
+    public static ReadOnlySpan<byte> UsesPermit => "permit"u8;
+
+    /// <summary>True once all znodes have been read.</summary>
+    public bool IsLoaded => _presence is not null && _permit is not null && _record is not null;
 
     /// <summary>True if the node's ephemeral znode exists.</summary>
     public bool HasZnode => _presence is { Exists: true };
+
+    /// <summary>True if the node's permit is gone. For a node that never had one, its other znode counts.</summary>
+    public bool LacksPermit => _permit is { Exists: false }
+        && (_presence is not { Exists: true } there || UsesPermit.SequenceEqual(there.Data));
 
     /// <summary>True if the node has an eviction record.</summary>
     public bool IsEvicted => _record is { Exists: true };

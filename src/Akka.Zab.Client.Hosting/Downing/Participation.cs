@@ -38,7 +38,7 @@ internal sealed class Participation(Cluster.Cluster cluster)
         foreach (var (member, folder) in members)
         {
             if (!member.HasRole(ClusterNames.EvictingRole))
-                return $"{member.Address} lacks the role {ClusterNames.EvictingRole}, as earlier releases do";
+                return $"{member.Address} lacks the role {ClusterNames.EvictingRole}";
             if (folder == NoFolder) return $"{member.Address} takes no part in evictions, and its log says why";
             shared ??= folder;
             if (folder is not null && folder != shared) return $"the nodes have their leases in {shared} and {folder}";
@@ -50,8 +50,8 @@ internal sealed class Participation(Cluster.Cluster cluster)
     public string? FindObstacle() => FindObstacle(cluster.State.Members.Where(ClusterMembers.IsActive)
         .Select(member => (member, _folders.GetValueOrDefault(member.UniqueAddress))));
 
-    /// <summary>True if a node has announced that it takes part. That briefly outlasts its removal.</summary>
-    public bool TakesPart(UniqueAddress node) => _folders.GetValueOrDefault(node, NoFolder) != NoFolder;
+    /// <summary>True if a node has announced that it takes no part.</summary>
+    public bool Abstains(UniqueAddress node) => _folders.GetValueOrDefault(node) == NoFolder;
 
     /// <summary>Records a node's announcement.</summary>
     public void SetFolder(UniqueAddress node, string folder)

@@ -7,11 +7,13 @@ namespace Akka.Zab.Hosting;
 /// A downed node may still run, and have no record: an operator has downed it, or the record was deleted or lost in a
 /// restore. When it returns, it would evict the nodes that it remembers. Those remember it too, and ask first.
 /// </remarks>
-internal sealed class PeerWatches(NodeZnodes znodes) : IDisposable
+/// <param name="znodes">This node's access to the znodes.</param>
+/// <param name="onFault">Called on any thread when a node may have to be evicted or downed.</param>
+internal sealed class PeerWatches(NodeZnodes znodes, Action onFault) : IDisposable
 {
     private const int MaxDowned = 256;
 
-    private readonly Dictionary<UniqueAddress, NodeWatch> _members = [];
+    private readonly Dictionary<UniqueAddress, (NodeWatch Watch, PeerPort Port)> _members = [];
     private readonly OrderedDictionary<UniqueAddress, NodeWatch> _downed = [];
 
     /// <summary>The downed nodes that have a session, and no record.</summary>
@@ -20,23 +22,28 @@ internal sealed class PeerWatches(NodeZnodes znodes) : IDisposable
         .Select(static node => node.Key);
 
     /// <summary>Returns a member's watch; null if it is no application node, or has been downed.</summary>
-    public NodeWatch? Find(UniqueAddress member) => _members.GetValueOrDefault(member);
+    public NodeWatch? Find(UniqueAddress member) => _members.GetValueOrDefault(member).Watch;
+
+    /// <summary>Returns the port of a member that has a watch; otherwise null.</summary>
+    public PeerPort? PortOf(UniqueAddress member) => _members.GetValueOrDefault(member).Port;
 
     public void Add(UniqueAddress member)
     {
-        if (!_members.ContainsKey(member)) _members[member] = znodes.Watch(member);
+        if (_members.ContainsKey(member)) return;
+        var port = new PeerPort(member.Address, 2 * PermitKeeper.TimeoutShare * znodes.SessionTimeout, onFault);
+        _members[member] = (znodes.Watch(member, onFault), port);
     }
 
     public void Remove(UniqueAddress member)
     {
-        if (_members.Remove(member, out var watch)) watch.Dispose();
+        if (_members.Remove(member, out var peer)) peer.Watch.Dispose();
     }
 
     /// <summary>Keeps following a member that has been downed, in place of the oldest if there are too many.</summary>
     public void KeepAsDowned(UniqueAddress member)
     {
-        if (!_members.Remove(member, out var watch)) return;
-        _downed[member] = watch;
+        if (!_members.Remove(member, out var peer)) return;
+        _downed[member] = peer.Watch;
         if (_downed.Count <= MaxDowned) return;
         _downed.GetAt(0).Value.Dispose();
         _downed.RemoveAt(0);
@@ -44,6 +51,6 @@ internal sealed class PeerWatches(NodeZnodes znodes) : IDisposable
 
     public void Dispose()
     {
-        foreach (var watch in _members.Values.Concat(_downed.Values)) watch.Dispose();
+        foreach (var watch in _members.Values.Select(static peer => peer.Watch).Concat(_downed.Values)) watch.Dispose();
     }
 }

@@ -1,34 +1,27 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Akka.Zab.Client;
 
 namespace Akka.Zab.Hosting;
 
 /// <summary>Runs the provider that the node would otherwise have, but only while the ensemble cannot decide.</summary>
 internal sealed class ZabDowningProvider : IFallbackDowningProvider
 {
-    private static readonly TimeSpan ShortMargin = TimeSpan.FromSeconds(1);
-
     private readonly Cluster.Cluster _cluster;
     private readonly bool _mayEvict;
 
     public ZabDowningProvider(ActorSystem system, Cluster.Cluster cluster)
     {
         _cluster = cluster;
-        _mayEvict = EvictionSettings.FindObstacle(cluster) is null;
-        var hidden = EvictionSettings.HiddenProvider(cluster);
+        _mayEvict = EvictionSettings.FindObstacle(system.Settings.Config, system.Name) is null;
+        var hidden = EvictionSettings.HiddenProvider(system.Settings.Config, system.Name);
         Fallback = (IDowningProvider)Activator.CreateInstance(hidden, system, cluster)!;
-        HasShortMargin = _mayEvict && cluster.SelfRoles.Contains(ClusterNames.EarlyDowningRole)
-            && system.Settings.Config.GetString("akka.cluster.down-removal-margin") is null or "off";
     }
 
     public IDowningProvider Fallback { get; }
 
-    /// <summary>True if the leases replace Akka's wait after a removal.</summary>
-    public bool HasShortMargin { get; }
-
-    public TimeSpan DownRemovalMargin => HasShortMargin ? ShortMargin : Fallback.DownRemovalMargin;
+    /// <summary>Akka's own margin, which <see cref="RemovalMargin"/> shortens only while that is safe.</summary>
+    public TimeSpan DownRemovalMargin => Fallback.DownRemovalMargin;
 
     public Props? DowningActorProps =>
         _mayEvict ? Props.Create(() => new FallbackSwitch(_cluster, Fallback)) : Fallback.DowningActorProps;

@@ -7,7 +7,7 @@ internal enum JoinCause
 {
     NoSession,
     NoSeedNodes,
-    OlderServer,
+    ZooKeeperServer,
     SystemName,
     TlsOnOneSide,
     Certificate,
@@ -17,10 +17,10 @@ internal enum JoinCause
 /// <summary>A cause that keeps a node from joining the servers' cluster, with the advice for its log.</summary>
 internal sealed record JoinProblem(JoinCause Cause, string Text)
 {
-    public static JoinProblem OlderServer { get; } = new(
-        JoinCause.OlderServer,
-        "The server does not tell its Akka address, because it runs an earlier release or Apache ZooKeeper. Upgrade "
-        + "the servers, or pass their addresses to WithZabSeedNodes.");
+    public static JoinProblem ZooKeeperServer { get; } = new(
+        JoinCause.ZooKeeperServer,
+        "The server does not tell its Akka address, so it is probably Apache ZooKeeper, which cannot be a seed node. "
+        + "Connect to Akka.Zab's servers.");
 
     public static JoinProblem OfSession(Exception failure) =>
         new(JoinCause.NoSession, $"It has no session in which to ask for the seed nodes. {failure.Message}");

@@ -54,7 +54,7 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
         return await zab.CallAsync(new GetSeedNodes(), CancellationToken.None).ConfigureAwait(false) switch
         {
             PieceReply reply => new Answered(GetSeedNodes.AddressesIn(reply)),
-            ErrorReply { Error: ZabError.Unimplemented } => new Failed(JoinProblem.OlderServer),
+            ErrorReply { Error: ZabError.Unimplemented } => new Failed(JoinProblem.ZooKeeperServer),
             _ => new Failed(null),
         };
     }
@@ -102,7 +102,7 @@ internal sealed class SeedJoinActor : ReceiveActor, IWithTimers
 
     private void OnFailed(Failed failed)
     {
-        After(HasJoined || failed.Problem == JoinProblem.OlderServer ? LongInterval : Interval, new Ask());
+        After(HasJoined || failed.Problem == JoinProblem.ZooKeeperServer ? LongInterval : Interval, new Ask());
         // A failure to connect adds nothing to a cause that a probe has found.
         if (failed.Problem is { } problem && !(problem.Cause == JoinCause.NoSession && _logged.Count > 0)) Log(problem);
     }

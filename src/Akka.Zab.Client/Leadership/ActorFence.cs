@@ -9,17 +9,22 @@ namespace Akka.Zab.Client.Leadership;
 /// Lets the actors below an owner take a message only while no other process can have the owner's hold. Otherwise they
 /// are stopped. A journal's confirmation is a message too, so each acknowledged event precedes their successors.
 /// </summary>
-/// <remarks>Owners are shards, and the managers of singletons and leaders. No fence stops its own owner.</remarks>
+/// <remarks>
+/// Owners are shards, and the managers of singletons and leaders. No fence stops its own owner. While the hold lasts
+/// without the <see cref="NodePermit"/>, messages wait.
+/// </remarks>
 internal sealed class ActorFence : IMessageGate
 {
     private static readonly ConditionalWeakTable<IActorRef, ActorFence> Owners = [];
     private static readonly Plugin Installer = new();
 
+    private readonly NodePermit _permit;
     private Action? _closed;
     private volatile bool _isClosed;
 
-    private ActorFence(Hold hold, ActorFence? outer, Action? closed)
+    private ActorFence(Hold hold, ActorFence? outer, NodePermit permit, Action? closed)
     {
+        _permit = permit;
         Hold = hold;
         Outer = outer;
         _closed = closed;
@@ -37,7 +42,7 @@ internal sealed class ActorFence : IMessageGate
     public static void Raise(ActorCell owner, Hold hold, Action? closed = null)
     {
         ActorPlugins.Add(((ExtendedActorSystem)owner.System).ActorPipelineResolver, Installer);
-        Owners.AddOrUpdate(owner.Self, new ActorFence(hold, Above(owner), closed));
+        Owners.AddOrUpdate(owner.Self, new ActorFence(hold, Above(owner), NodePermit.Of(owner.System), closed));
     }
 
     /// <summary>Returns the fence of an actor's nearest ancestor that has one; null if none has.</summary>
@@ -48,9 +53,17 @@ internal sealed class ActorFence : IMessageGate
         return null;
     }
 
-    public bool IsOpen()
+    public bool IsOpen(out Task? delay)
     {
-        if (!_isClosed && Hold.IsExclusive) return Outer?.IsOpen() != false;
+        delay = null;
+        if (!_isClosed && Hold.IsExclusive)
+        {
+            delay = _permit.FindDelay(Hold.Client);
+            if (delay is null) return Outer?.IsOpen(out delay) != false;
+            if (_permit.MayWait(Hold)) return true;
+            // The owner must not start the next actors below the same hold.
+            Hold.Lose();
+        }
         // A session can outlast its limit, but the remaining actors must not go on without those that were stopped.
         _isClosed = true;
         Interlocked.Exchange(ref _closed, null)?.Invoke();

@@ -11,6 +11,8 @@ namespace Akka.Zab.Client.Tests.Singletons;
 /// <summary>A hold that is lost after 5 s, and that another process can have after 6 s.</summary>
 public sealed class ActorFenceTests : ClientTestKit
 {
+    private const string Permit = "/permit";
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(6), Tick = TimeSpan.FromTicks(1);
 
     private ZabClient _client = null!;
@@ -155,6 +157,87 @@ public sealed class ActorFenceTests : ClientTestKit
         ExpectMsg(false);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Without_the_permit_messages_wait_in_their_order(bool hasStash)
+    {
+        var hold = await HoldAsync();
+        var child = ChildOf(Own(hold), hasStash ? Props.Create(static () => new StashingRunner()) : null);
+        await LosePermitAsync();
+
+        SendAndWait(child, "first");
+        child.Tell("second", TestActor);
+        Assert.Equal(2, ((ActorRefWithCell)child).Underlying.NumberOfMessages);
+        NodePermit.Of(Sys).HoldAsync(_client, Permit).Forget();
+
+        ExpectMsg("first");
+        ExpectMsg("second");
+        Assert.True(hold.IsHeld);
+    }
+
+    [Fact]
+    public async Task A_hold_in_a_session_that_the_permit_does_not_cover_never_waits()
+    {
+        var child = ChildOf(Own(await HoldAsync()));
+
+        await LosePermitAsync(covers: false);
+
+        AssertWorks(child);
+    }
+
+    [Fact]
+    public async Task Without_the_permit_an_evicted_node_stops_its_actors()
+    {
+        var child = ChildOf(Own(await HoldAsync()));
+        await LosePermitAsync();
+
+        NodePermit.Of(Sys).Revoke();
+
+        AssertRefuses(child);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_wait_ends_with_the_hold_or_after_half_of_its_session_timeout(bool isRenewed)
+    {
+        var hold = await HoldAsync();
+        var child = Watch(ChildOf(Own(hold)));
+        await LosePermitAsync();
+        SendAndWait(child, "late");
+
+        for (var second = 0; second < 5; second++)
+        {
+            if (isRenewed) Renew();
+            Assert.True(hold.IsHeld);
+            Time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        // The actor may ask again between two steps, and then waits for one more.
+        await Poll.UntilAsync(
+            () =>
+            {
+                if (isRenewed) Renew();
+                Time.Advance(TimeSpan.FromMilliseconds(100));
+                return ((ActorRefWithCell)child).Underlying.IsTerminated;
+            },
+            Hang.Limit);
+        ExpectTerminated(child);
+        Assert.False(hold.IsHeld);
+    }
+
+    private async Task LosePermitAsync(bool covers = true)
+    {
+        var sessions = new ZabSessions(_ => Task.FromResult(_client));
+        await sessions.GetAsync();
+        if (covers) NodePermit.Of(Sys).Cover(sessions);
+        NodePermit.Of(Sys).HoldAsync(_client, Permit).Forget();
+        _client.Session.Hub.Fired(new WatchEvent(WatchEventType.NodeDeleted, Permit, 1), false);
+    }
+
+    private void SendAndWait(IActorRef actor, string message)
+    {
+        EventFilter.Warning(contains: "permit has expired").ExpectOne(() => actor.Tell(message, TestActor));
+        AwaitCondition(() => ((ActorRefWithCell)actor).Underlying is { HasMessages: false, NumberOfMessages: 1 });
+    }
+
     private static void Run(IActorRef actor, Action<IActorContext> action) => actor.Tell(action);
 
     private async Task<Hold> HoldAsync()
@@ -247,8 +330,9 @@ public sealed class ActorFenceTests : ClientTestKit
 
         public TaskCompletionSource<int> Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsOpen()
+        public bool IsOpen(out Task? delay)
         {
+            delay = null;
             Waiting.TrySetResult(Queue.Count);
             return false;
         }

@@ -13,10 +13,36 @@ public sealed class EvictionRulesTests
     private static readonly ClusterView.Peer Healthy = new(Node(9), HasZnode: true, IsUnreachable: false);
     private static readonly ClusterView.Peer Crashed = new(Node(1), HasZnode: false, IsUnreachable: true);
     private static readonly ClusterView.Peer Accused = Crashed with { HasZnode = true };
+    private static readonly ClusterView.Peer Closed = Accused with { IsUnreachable = false, SeemsCrashed = true };
 
     [Fact]
     public void A_crashed_node_goes_after_stable_after() =>
         Assert.Equal((20, EvictionReason.Gone), FirstEviction(View(Crashed)));
+
+    [Fact]
+    public void A_node_without_a_permit_whose_port_is_closed_goes_at_once_if_half_of_the_nodes_remain()
+    {
+        Assert.Equal((0, EvictionReason.Crashed), FirstEviction(View(Closed)));
+        Assert.Equal(10, FirstEviction(View(Closed), connectedFor: 0).After);
+        Assert.Equal(Never, FirstEviction(View(Closed, Closed with { Address = Node(2) })).After);
+    }
+
+    [Fact]
+    public void Only_a_node_that_starts_evicts_its_hosts_earlier_process_without_waiting()
+    {
+        var neighbour = Closed with { IsNeighbour = true };
+
+        Assert.Equal(0, FirstEviction(View(neighbour) with { Status = MemberStatus.Joining }, connectedFor: 0).After);
+        Assert.Equal(20, FirstEviction(View(Closed) with { Status = MemberStatus.Joining }, connectedFor: 0).After);
+        Assert.Equal(10, FirstEviction(View(neighbour), connectedFor: 0).After);
+    }
+
+    [Fact]
+    public void The_closed_port_of_a_leaving_node_counts_only_once_it_is_unreachable()
+    {
+        Assert.Equal(Never, FirstEviction(View(Closed with { IsLeaving = true })).After);
+        Assert.Equal(0, FirstEviction(View(Closed with { IsLeaving = true, IsUnreachable = true })).After);
+    }
 
     [Fact]
     public void With_early_downing_it_goes_at_once_if_half_of_the_nodes_remain()

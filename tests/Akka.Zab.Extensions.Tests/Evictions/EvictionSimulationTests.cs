@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Cluster;
+using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Extensions.Tests.Evictions;
 
@@ -146,11 +147,84 @@ public sealed class EvictionSimulationTests
             Assert.Empty(cluster.Evicted);
         });
 
+    [Theory, InlineData(2), InlineData(3), InlineData(9), InlineData(30)]
+    public void A_crash_that_closes_the_port_is_evicted_when_the_permit_expires(int count) =>
+        ForEachSeed(count, 20, static (cluster, random) =>
+        {
+            var crashed = random.Next(cluster.Nodes.Length);
+            (cluster.ShowsCrashes, cluster.Nodes[crashed].HasEnded) = (true, true);
+
+            cluster.Run(5);
+            Assert.Empty(cluster.Evicted);
+            cluster.Run(1);
+            Assert.Equal([crashed], cluster.Evicted);
+            cluster.Run(3 * S);
+
+            Assert.Equal([crashed], cluster.Permits.Freed);
+        });
+
+    [Theory, InlineData(2), InlineData(3), InlineData(9)]
+    public void A_firewall_that_spares_the_servers_costs_no_node_before_stable_after(int count) =>
+        ForEachSeed(count, 20, static (cluster, _) =>
+        {
+            cluster.Rejects = static node => node == 0;
+
+            cluster.Run(S - 2);
+            cluster.Heal();
+            cluster.Run(3 * S);
+
+            Assert.Empty(cluster.Evicted);
+        });
+
+    /// <summary>One of two nodes is half of them, so only the time of its connection makes it wait.</summary>
+    [Theory, InlineData(2, (S / 2) - 2), InlineData(3, S - 2), InlineData(9, S - 2)]
+    public void The_first_node_back_from_a_restart_of_all_proxies_waits_for_the_others(int count, int lead) =>
+        ForEachSeed(count, 20, isEarly: false, scenario: (cluster, _) =>
+        {
+            cluster.LacksServers = cluster.Rejects = static _ => true;
+            cluster.Run(7);
+
+            cluster.LacksServers = cluster.Rejects = static node => node != 0;
+            cluster.Run(lead);
+
+            Assert.Empty(cluster.Evicted);
+        });
+
+    [Theory, InlineData(2), InlineData(3), InlineData(5)]
+    public void No_node_works_after_its_holds_are_freed_whatever_only_seems_to_be_a_crash(int count) =>
+        ForEachSeed(count, 150, static (cluster, random) => Assert.False(OverlapsUnderFalseSigns(cluster, random)));
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void The_opposite_order_of_reads_on_either_side_lets_two_nodes_work(bool isOwnCheck) =>
+        Assert.Contains(Enumerable.Range(1, 150), seed =>
+        {
+            var random = new Random((1000 * seed) + 3);
+            var cluster = new SimulatedCluster(3, random, isEarly: seed % 2 == 0);
+            if (isOwnCheck) cluster.Permits.MayWork = SimulatedPermits.Reversed(PermitRules.MayWorkAsync);
+            else cluster.Permits.HasForfeited = SimulatedPermits.Reversed(PermitRules.HasForfeitedAsync);
+            return OverlapsUnderFalseSigns(cluster, random);
+        });
+
+    /// <summary>One node keeps losing the servers, while its port seems closed at times.</summary>
+    private static bool OverlapsUnderFalseSigns(SimulatedCluster cluster, Random random)
+    {
+        for (var step = 0; step < 12; step++)
+        {
+            var (lacksServers, rejects) = (step % 2 == 0, random.Next(3) == 0);
+            cluster.LacksServers = node => node == 1 && lacksServers;
+            cluster.Rejects = node => node == 1 && rejects;
+            cluster.Run(random.Next(1, S));
+            // An operator downs it, which gives it a record whatever its znodes.
+            if (!lacksServers && random.Next(3) == 0) cluster.Evicted.Add(1);
+        }
+        return cluster.Permits.HasOverlap;
+    }
+
     private static void AddAnyFault(SimulatedCluster cluster, Random random)
     {
         var some = Some(cluster, random, random.NextDouble()).ToHashSet();
         var (wasCut, salt) = (cluster.IsCut, random.Next(100));
-        switch (random.Next(7))
+        switch (random.Next(8))
         {
             case 0:
                 foreach (var node in some.Where(static node => node != 0)) cluster.Nodes[node].HasEnded = true;
@@ -166,6 +240,9 @@ public sealed class EvictionSimulationTests
                 break;
             case 4:
                 cluster.IsCut = (node, other) => wasCut(node, other) || ((7 * node) + (13 * other) + salt) % 11 == 0;
+                break;
+            case 5:
+                cluster.LacksServers = cluster.Rejects = some.Contains;
                 break;
             default:
                 cluster.IsCut = (node, other) => wasCut(node, other) || some.Contains(node) != some.Contains(other);
@@ -185,8 +262,9 @@ public sealed class EvictionSimulationTests
         foreach (var seed in Enumerable.Range(1, seeds * factor))
         {
             var random = new Random((1000 * seed) + count);
-            var failure = Record.Exception(
-                () => scenario(new SimulatedCluster(count, random, isEarly ?? seed % 2 == 0), random));
+            var cluster = new SimulatedCluster(count, random, isEarly ?? seed % 2 == 0) { ShowsCrashes = seed % 4 < 2 };
+            var failure = Record.Exception(() => scenario(cluster, random));
+            Assert.False(cluster.Permits.HasOverlap, $"Seed {seed}: a node has worked after its holds were freed.");
             Assert.True(failure is null, $"Seed {seed}: {failure}");
         }
     }

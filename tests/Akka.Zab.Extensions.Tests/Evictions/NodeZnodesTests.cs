@@ -42,6 +42,56 @@ public sealed class NodeZnodesTests(OneServer server) : IClassFixture<OneServer>
     }
 
     [Fact]
+    public async Task A_node_that_has_its_permit_again_is_not_evicted_as_crashed()
+    {
+        var (first, second) = (await StartAsync(), await StartAsync());
+        await using var zab = await ZabClient.ConnectAsync(_root);
+        await zab.CreateAsync(first.Znodes.Paths.PermitOf(second.Address), []);
+        Eviction[] crashed = [new(second.Address, EvictionReason.Crashed)];
+
+        Assert.False(await first.Znodes.TryEvictAsync(crashed));
+        await zab.DeleteAsync(first.Znodes.Paths.PermitOf(second.Address));
+        Assert.True(await first.Znodes.TryEvictAsync(crashed));
+        Assert.Null(first.Znodes.Refusal);
+    }
+
+    [Fact]
+    public async Task An_eviction_beyond_the_reserve_of_a_quota_is_reported_and_leaves_the_resolver_off()
+    {
+        var node = await StartAsync();
+        await using var zab = await ZabClient.ConnectAsync(server.Address);
+        var chroot = _root[server.Address.Length..];
+        var (quota, parents) = ($"/zookeeper/quota{chroot}", new CreateOptions { Parents = MissingParents.Create });
+        await zab.CreateAsync($"{chroot}/large", new byte[300_000]);
+        await zab.CreateAsync($"{quota}/zookeeper_limits", "byteHardLimit=10"u8.ToArray(), parents);
+        await zab.CreateAsync($"{quota}/zookeeper_stats", []);
+        Eviction[] crashed = [new(new(node.Address.Address, 1), EvictionReason.Crashed)];
+
+        // The report ends a few seconds after the last refusal.
+        await Poll.UntilAsync(
+            async () => !await node.Znodes.TryEvictAsync(crashed) && node.Znodes.Refusal?.Contains("quota") == true,
+            Hang.Limit);
+
+        Assert.False(node.Znodes.IsRefused);
+        await zab.DeleteAsync($"{chroot}/large");
+        Assert.True(await node.Znodes.TryEvictAsync(crashed));
+    }
+
+    [Fact]
+    public async Task The_records_of_another_actor_system_stay()
+    {
+        var node = await StartAsync();
+        await using var zab = await ZabClient.ConnectAsync(_root);
+        await zab.CreateAsync("/leases/evicted@orders2@host:1#1", []);
+        var crashed = new UniqueAddress(node.Address.Address, 1);
+        Assert.True(await node.Znodes.TryEvictAsync([new(crashed, EvictionReason.Gone)]));
+
+        await node.Znodes.DeleteOldRecordsAsync(crashed, TimeSpan.Zero);
+
+        Assert.Equal(["evicted@orders2@host:1#1"], await RecordsAsync());
+    }
+
+    [Fact]
     public async Task Only_records_past_their_lifetime_are_deleted()
     {
         var node = await StartAsync();

@@ -11,6 +11,7 @@ internal sealed class SimulatedCluster
 {
     public const int StableAfter = 20;
     private const int SessionTimeout = 10;
+    private const int ShutdownTime = 15;
 
     private readonly Random _random;
     private readonly bool _isEarly;
@@ -30,6 +31,7 @@ internal sealed class SimulatedCluster
         _random = random;
         _isEarly = isEarly;
         _salt = random.Next(1000);
+        Permits = new SimulatedPermits(count, new Random(_salt));
         // Servers that are seed nodes carry the gossip across a cut.
         _server = !isEarly || random.Next(2) == 0 ? new Gossip(count) : null;
         _hasZnode = [.. Enumerable.Repeat(true, count)];
@@ -40,9 +42,12 @@ internal sealed class SimulatedCluster
         for (; _now <= 3 * StableAfter; _now += StableAfter / 4)
             foreach (var node in Nodes) node.Planner.Observe(new(node.Address, node.Status, true, [], []), Now);
         _now -= StableAfter / 4;
+        Array.Fill(_lastContact, _now);
     }
 
     public SimulatedNode[] Nodes { get; }
+
+    public SimulatedPermits Permits { get; }
 
     /// <summary>The nodes that have an eviction record.</summary>
     public SortedSet<int> Evicted { get; } = [];
@@ -53,6 +58,12 @@ internal sealed class SimulatedCluster
     public Func<int, bool> LacksServers { get; set; } = static _ => false;
 
     public Func<int, bool> IsPaused { get; set; } = static _ => false;
+
+    /// <summary>True if a node's port seems closed, and so no packet passes between it and its peers.</summary>
+    public Func<int, bool> Rejects { get; set; } = static _ => false;
+
+    /// <summary>True if the port of a node that has ended is closed; false if its machine has vanished.</summary>
+    public bool ShowsCrashes { get; set; }
 
     public bool HasQuorum { get; set; } = true;
 
@@ -65,6 +76,7 @@ internal sealed class SimulatedCluster
         IsCut = static (_, _) => false;
         LacksServers = static _ => false;
         IsPaused = static _ => false;
+        Rejects = static _ => false;
         HasQuorum = true;
     }
 
@@ -78,13 +90,21 @@ internal sealed class SimulatedCluster
             _random.Shuffle(awake);
             foreach (var node in awake) Communicate(node);
             ExpireSessions();
+            Permits.Step(ReachesServers, HasQuorum, Evicted);
             foreach (var node in awake) Decide(node);
             Assert.Contains(Nodes, node => node.Status == MemberStatus.Up && !Evicted.Contains(node.Id));
         }
     }
 
     private bool Answers(int node, int other) =>
-        !Nodes[other].HasEnded && !IsPaused(other) && !IsCut(node, other) && !IsCut(other, node);
+        !Nodes[other].HasEnded && !IsPaused(other) && !IsCut(node, other) && !IsCut(other, node)
+        && !Rejects(node) && !Rejects(other);
+
+    private bool ReachesServers(int node) =>
+        IsConnected(node) || (_now < Nodes[node].StopsAt && HasQuorum && !LacksServers(node) && !IsPaused(node));
+
+    private bool SeemsClosed(int observer, int node) =>
+        Rejects(observer) || Rejects(node) || (ShowsCrashes && Nodes[node].HasEnded);
 
     private bool IsConnected(int node) => _lastContact[node] == _now;
 
@@ -119,7 +139,11 @@ internal sealed class SimulatedCluster
             foreach (var evicted in Evicted) node.Gossip.IsDown[evicted] = true;
         }
         node.HasEnded = node.Gossip.IsDown[node.Id];
-        if (node.HasEnded) return;
+        if (node.HasEnded)
+        {
+            node.StopsAt = _now + ShutdownTime;
+            return;
+        }
         var evictions = node.Planner.Observe(ViewOf(node), Now);
         if (evictions.Length == 0) return;
         Assert.True(IsConnected(node.Id));
@@ -153,6 +177,8 @@ internal sealed class SimulatedCluster
             {
                 IsUp = other.Status == MemberStatus.Up,
                 IsEarly = _isEarly,
+                IsLeaving = other.Status == MemberStatus.Leaving,
+                SeemsCrashed = IsConnected(node.Id) && !Permits.Exists(other.Id) && SeemsClosed(node.Id, other.Id),
             };
         return new ClusterView(node.Address, node.Status, IsConnected(node.Id), [.. peers], accusations);
     }

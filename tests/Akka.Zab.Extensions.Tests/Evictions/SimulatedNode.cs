@@ -25,6 +25,9 @@ internal sealed class SimulatedNode(int id, int count, EvictionRules rules)
     /// <summary>True after a crash, and after the node has downed itself.</summary>
     public bool HasEnded { get; set; }
 
+    /// <summary>The time until which it shuts down, after it has downed itself.</summary>
+    public int StopsAt { get; set; }
+
     /// <summary>Which nodes had a znode when this one last had a server.</summary>
     public bool[] SeenZnodes { get; set; } = [.. Enumerable.Repeat(true, count)];
 

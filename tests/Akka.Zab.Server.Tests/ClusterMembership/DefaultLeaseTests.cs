@@ -92,7 +92,7 @@ public sealed class DefaultLeaseTests : IAsyncLifetime
 
     [Theory]
     [InlineData("", false, 40)]
-    [InlineData("", true, 10)]
+    [InlineData("", true, 40)]
     [InlineData("akka.zab-lease.session-timeout = 15s", false, 15)]
     [InlineData("akka.cluster.split-brain-resolver.stable-after = 7s", false, 14)]
     public async Task The_leases_session_lasts_until_its_actors_could_move(string hocon, bool isEarly, int seconds)

@@ -46,6 +46,15 @@ internal sealed class EvictionSite : IAsyncDisposable
         && provider.Children.Append(provider).OfType<ActorRefWithCell>()
             .Any(static actor => actor.Underlying.Props.Type.Name == "SplitBrainResolver");
 
+    /// <summary>Returns the removal margin that a singleton's manager or a shard coordinator now uses.</summary>
+    public static TimeSpan MarginOf(IActorRef tool)
+    {
+        var actor = AkkaLookups.Instance.GetValue(((ActorRefWithCell)tool).Underlying)!;
+        return (TimeSpan)(actor.GetType().FullName == AkkaLookups.Names.SingletonManager
+            ? AkkaLookups.Singleton.Margin!.GetValue(actor)
+            : AkkaLookups.Sharding.Margin!.GetValue(AkkaLookups.Sharding.DDataLogic!.GetValue(actor)))!;
+    }
+
     /// <summary>Ends nodes like a crash, and lets the others miss their heartbeats.</summary>
     public async Task CrashAsync(params HostedApplication[] crashed)
     {

@@ -13,8 +13,8 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log) : IAsyncDisposable
 {
     /// <summary>
-    /// Settings after <c>WithZabSeedNodes</c> that give a node the roles of the last release. Its cluster then runs
-    /// Akka's resolver.
+    /// Settings after <c>WithZabSeedNodes</c> that give a node the role of plain HOCON. Its cluster then runs Akka's
+    /// resolver.
     /// </summary>
     public const string WithoutEvictions = "akka.cluster.roles = [zab-app]";
 

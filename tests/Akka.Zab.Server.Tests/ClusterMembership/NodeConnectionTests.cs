@@ -27,7 +27,7 @@ public sealed class NodeConnectionTests : IDisposable
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public async Task Only_the_long_lease_has_a_session_of_its_own_and_the_chroot_applies_to_all()
+    public async Task Only_the_long_lease_and_the_permit_have_their_own_sessions_and_the_chroot_applies_to_all()
     {
         await using var server = await StartServerAsync();
         await server.JoinedAsync();
@@ -53,13 +53,17 @@ public sealed class NodeConnectionTests : IDisposable
             paths => shared.All(start => paths.Any(path => path.StartsWith(start, StringComparison.Ordinal))),
             Hang.Limit);
         var lease = (await root.GetChildrenAsync("/app/leases")).Names.Single(name => name.Contains("leased"));
-        var second = Assert.Single(SystemClients.Of(node.System), client => client != host);
-        Assert.Equal(second.SessionId, (await root.ExistsAsync($"/app/leases/{lease}"))?.EphemeralOwner);
+        var permit = $"/app{EvictionSite.PathOf(node, "permit")}";
+        await Poll.UntilAsync(async () => await root.ExistsAsync(permit) is not null, Hang.Limit);
+        var own = SystemClients.Of(node.System).Where(client => client != host).ToList();
+        Stat?[] znodes = [await root.ExistsAsync($"/app/leases/{lease}"), await root.ExistsAsync(permit)];
+        Assert.Equal(
+            znodes.Select(static stat => stat!.Value.EphemeralOwner).Order(), own.Select(one => one.SessionId).Order());
         Assert.Equal(["app", "zookeeper"], (await root.GetChildrenAsync("/")).Names.Order());
         Assert.NotNull(SocketTransport.Of(node.System));
 
         await CoordinatedShutdown.Get(node.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        Assert.Equal(ConnectionState.Closed, second.State);
+        Assert.All(own, static client => Assert.Equal(ConnectionState.Closed, client.State));
         Assert.NotNull(await host.ExistsAsync("/"));
     }
 

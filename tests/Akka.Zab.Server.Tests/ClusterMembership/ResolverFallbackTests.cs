@@ -121,26 +121,6 @@ public sealed class ResolverFallbackTests
         await ExpectResolversAsync(true, site);
     }
 
-    [Fact]
-    public async Task With_early_downing_a_singleton_waits_after_a_node_without_leases_is_downed()
-    {
-        await using var site = await EvictionSite.StartAsync(stableAfter: "1h");
-        var unleased = await site.JoinAsync(static akka => akka
-            .AddHocon("akka.cluster.singleton.use-lease = \"\"", HoconAddMode.Prepend));
-        var leased = await site.JoinAsync(static akka => akka.WithZabDowning());
-        var node = await site.JoinAsync(static akka => akka.WithZabDowning());
-        var lease = LeaseProvider.Get(node.System).GetLease("orders-singleton-billing", "akka.zab-lease", "me");
-
-        node.Node.Down(leased.Node.SelfAddress);
-        await site.CrashAsync(leased);
-        await node.HasNodesAsync(3);
-        Assert.True(await lease.Acquire() && await lease.Release());
-        node.Node.Down(unleased.Node.SelfAddress);
-
-        await HostedApplication.UntilAsync(() => !LeaseAccess.Of(node.System).Delay.IsCompleted);
-        Assert.False(await lease.Acquire());
-    }
-
     private static Acl[] Allow(Permissions permissions) => [Acl.Open[0] with { Permissions = permissions }];
 
     private static Task ExpectResolversAsync(bool areRunning, EvictionSite site, params HostedApplication[] nodes) =>

@@ -20,6 +20,8 @@ public sealed class ZabDowningTests : IAsyncLifetime
     // Without WithZabDowning, a node would be evicted after this time, and its actors would move after twice as long.
     private const string Times = "akka.cluster.split-brain-resolver.stable-after = 20s";
 
+    private const string Crashed = "Its permit had expired, and it accepted no connection.";
+
     private static readonly IMessageExtractor OneShard = HashCodeMessageExtractor.Create(1, static _ => "a");
 
     private readonly int _port = FreePorts.One();
@@ -62,7 +64,8 @@ public sealed class ZabDowningTests : IAsyncLifetime
 
         var after = await TokensAsync(third);
         var record = EvictionRecord.Parse((await _zab.GetDataAsync(recordPath)).Data);
-        Assert.Equal("It was unreachable when its session ended.", record?.Reason);
+        // Its port closes with its sessions, so either rule may apply first.
+        Assert.Contains(record?.Reason, (string[])["It was unreachable when its session ended.", Crashed]);
         Assert.True(after.Singleton > before.Singleton && after.Entity > before.Entity, $"{before}, then {after}");
         await second.HasNodesAsync(3);
         Assert.Equal(HealthStatus.Healthy, (await second.CheckHealthAsync("zab-lease")).Status);
@@ -81,7 +84,8 @@ public sealed class ZabDowningTests : IAsyncLifetime
         await Poll.UntilAsync(
             async () => await _zab.ExistsAsync("/leases/orders-shard-sharded-daemon-process-import-0") is not null,
             Hang.Limit);
-        Assert.Equal(TimeSpan.FromSeconds(1), node.Node.DowningProvider.DownRemovalMargin);
+        var manager = await node.System.ActorSelection("/user/billing").ResolveOne(Hang.Limit);
+        await HostedApplication.UntilAsync(() => EvictionSite.MarginOf(manager) == TimeSpan.FromMilliseconds(50));
         Assert.Equal(HealthStatus.Healthy, (await node.CheckHealthAsync("zab-lease")).Status);
         Assert.False(EvictionSite.RunsResolver(node.System));
     }
@@ -108,16 +112,24 @@ public sealed class ZabDowningTests : IAsyncLifetime
         Assert.Equal(ZnodeType.Persistent, export.Znodes.First().Type);
     }
 
-    [Theory]
-    [InlineData("roles = [zab-app]", "Call WithZabDowning after WithClustering")]
-    [InlineData("singleton.use-lease = \"\"", "removed the lease from akka.cluster.singleton.use-lease,")]
-    [InlineData("sharding.use-lease = \"\"", "removed the lease from akka.cluster.sharding.use-lease,")]
-    public async Task Unsafe_settings_fail_the_start(string setting, string message)
+    [Fact]
+    public async Task A_setting_that_removes_the_role_fails_the_start()
     {
         var error = await Assert.ThrowsAsync<ConfigurationException>(
-            () => StartAsync(akka => akka.AddHocon($"akka.cluster.{setting}", HoconAddMode.Prepend)));
+            () => StartAsync(static akka => akka.AddHocon("akka.cluster.roles = [zab-app]", HoconAddMode.Prepend)));
 
-        Assert.Contains(message, error.Message);
+        Assert.Contains("Call WithZabDowning after WithClustering", error.Message);
+    }
+
+    [Theory, InlineData("singleton"), InlineData("sharding")]
+    public async Task A_setting_that_removes_a_lease_keeps_the_resolver_and_its_margin(string tool)
+    {
+        await using var node = await StartAsync(
+            akka => AddActors(akka.AddHocon($"akka.cluster.{tool}.use-lease = \"\"", HoconAddMode.Prepend)));
+
+        await HostedApplication.UntilAsync(() => EvictionSite.RunsResolver(node.System));
+        var manager = await node.System.ActorSelection("/user/billing").ResolveOne(Hang.Limit);
+        Assert.Equal(TimeSpan.FromSeconds(20), EvictionSite.MarginOf(manager));
     }
 
     [Fact]
@@ -155,7 +167,7 @@ public sealed class ZabDowningTests : IAsyncLifetime
     }
 
     private Task HasZnodeAsync() =>
-        Poll.UntilAsync(async () => (await _zab.ExistsAsync("/leases"))?.ChildCount == 1, Hang.Limit);
+        Poll.UntilAsync(async () => (await _zab.ExistsAsync("/leases"))?.ChildCount > 0, Hang.Limit);
 
     private Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder>? more = null) =>
         HostedApplication.StartAsync(akka =>

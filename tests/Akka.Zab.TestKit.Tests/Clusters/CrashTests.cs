@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
+using Akka.Remote;
 using Akka.Zab.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -47,6 +51,31 @@ public sealed class CrashTests : ActorTest
         Assert.Equal(
             [$"evicted@{crashed.Address.HostPort()}#{crashed.Uid}"],
             leases.Names.Where(static name => name.StartsWith("evicted@", StringComparison.Ordinal)));
+    }
+
+    /// <summary>No other rule applies, because the nodes miss no heartbeat, and wait long for a session.</summary>
+    [Fact]
+    public async Task The_host_is_evicted_for_its_expired_permit_and_its_closed_port()
+    {
+        var settings = $"""
+            akka.cluster.failure-detector.implementation-class = "{typeof(TrustingDetector).AssemblyQualifiedName}"
+            akka.zab-lease.session-timeout = 30m
+            """;
+        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var app = new Application(ensemble)
+        {
+            Configure = akka => akka.AddHocon(settings, HoconAddMode.Prepend),
+        };
+        await app.StartThreeAsync();
+        var zab = await ensemble.ConnectAsync();
+        var crashed = Cluster.Cluster.Get(app.SystemOf(0)).SelfUniqueAddress;
+        var record = $"/leases/evicted@{crashed.Address.HostPort()}#{crashed.Uid}";
+
+        await ensemble.CrashAsync(app[0]);
+
+        await Poll.UntilAsync(async () => await zab.ExistsAsync(record) is not null, Hang.Limit);
+        Assert.Contains("Its permit had expired", Encoding.UTF8.GetString((await zab.GetDataAsync(record)).Data!));
+        await ensemble.DisposeAsync();
     }
 
     [Fact]
@@ -138,6 +167,11 @@ public sealed class CrashTests : ActorTest
         Assert.Equal(50, akka.GetTimeSpan("cluster.gossip-interval").TotalMilliseconds);
         Assert.Equal(3, akka.GetTimeSpan("cluster.split-brain-resolver.stable-after").TotalSeconds);
         Assert.Equal(15, akka.GetTimeSpan("cluster.failure-detector.acceptable-heartbeat-pause").TotalSeconds);
+    }
+
+    private sealed class TrustingDetector(Config config, EventStream events) : PhiAccrualFailureDetector(config, events)
+    {
+        public override bool IsAvailable => true;
     }
 
     private sealed class Service(ConcurrentQueue<string> hooks) : BackgroundService

@@ -25,8 +25,8 @@ public sealed class EvictionReserveTests
         Fill(quota);
 
         Assert.IsType<CreatedReply>(_edits.Create(PathOf("node", 0), CreateMode.Ephemeral, new byte[30]));
-        Assert.IsType<CreatedReply>(_edits.Create(PathOf("fenced", 0) + "@0", CreateMode.Ephemeral));
-        Assert.IsType<CreatedReply>(_edits.Create(PathOf("fenced", 0) + "@1", CreateMode.Ephemeral));
+        Assert.IsType<CreatedReply>(_edits.Create(PathOf("permit", 0), CreateMode.Ephemeral));
+        Assert.IsType<CreatedReply>(_edits.Create($"{Folder}/fenced@1a", CreateMode.Ephemeral, new byte[40]));
         var evictions = Enumerable.Range(1, 50)
             .SelectMany(static node => Absent(PathOf("node", node)).Append(Record(node)));
         var multi = new Multi([new Check(PathOf("node", 0), -1), .. Absent(PathOf("evicted", 0)), .. evictions]);

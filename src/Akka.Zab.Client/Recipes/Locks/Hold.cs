@@ -207,7 +207,8 @@ public class Hold : IAsyncDisposable
         Lose();
     }
 
-    private void Lose()
+    /// <summary>Treats the hold as lost. Its znode stays until disposal.</summary>
+    internal void Lose()
     {
         if (_disposed != 0) return;
         var isFirst = Interlocked.Exchange(ref _isLost, 1) == 0;

@@ -20,7 +20,7 @@ internal static class EvictionReserve
     public static bool Admits(string path, byte[]? data)
     {
         var name = path.AsSpan(path.LastIndexOf('/') + 1);
-        return name[..(name.IndexOf('@') + 1)] is "evicted@" or "node@" or "fenced@"
+        return name[..(name.IndexOf('@') + 1)] is "evicted@" or "node@" or "permit@" or "fenced@"
             && (data?.Length ?? 0) <= MaxDataBytes;
     }
 }
