@@ -31,6 +31,19 @@ public sealed class ClusterPlanTests : IDisposable
         Assert.Equal(opens, FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.client-port.port = 2182\n{more}")).HasRemoting);
 
     [Theory]
+    [InlineData("", 1000)]
+    [InlineData("akka.zab.system-name = orders", 250)]
+    [InlineData("akka.zab.system-name = orders, akka.cluster.leader-actions-interval = 2s", 2000)]
+    public void Only_a_seed_node_leads_its_cluster_more_often_than_akka(string more, int milliseconds)
+    {
+        var config = FolderOfFiles.Read(_files.Write("zab.conf", $"{Three}\n{more}")).Config;
+
+        Assert.Equal(
+            milliseconds,
+            config.GetTimeSpan("akka.cluster.leader-actions-interval", TimeSpan.FromSeconds(1)).TotalMilliseconds);
+    }
+
+    [Theory]
     [InlineData("", 10)]
     [InlineData("akka.zab { tick-time = 100ms }", 3)]
     [InlineData("akka.zab { tick-time = 4s, sync-limit = 100 }", 400)]

@@ -1,6 +1,9 @@
+using System.Diagnostics;
+using Akka.Actor;
 using Akka.Cluster;
 using Akka.Hosting;
 using Akka.Zab.Hosting;
+using Akka.Zab.Server.Host.ClusterMembership;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -118,6 +121,26 @@ public sealed class EvictionTests
         await evicted.LogsAsync($"{healthy.Node.SelfAddress} has read its eviction record");
         evicted.ClusterDaemon.Resume();
         await evicted.System.WhenTerminated.WaitAsync(Hang.Limit);
+    }
+
+    /// <summary>A probe can time out on a busy machine. Without the probes, every request would wait for 3 s.</summary>
+    [Fact]
+    public async Task A_server_does_not_keep_a_joiner_waiting_for_nodes_whose_ports_are_closed()
+    {
+        await using var site = await EvictionSite.StartAsync(stableAfter: "1h");
+        await site.CrashAsync(await site.JoinAsync());
+        using var daemon = Inbox.Create(site.Server.System);
+        var request = new JoinRequested("InitJoin", site.Server.System.DeadLetters, daemon.Receiver);
+
+        await Poll.UntilAsync(
+            async () =>
+            {
+                var waited = Stopwatch.StartNew();
+                site.Server.System.EventStream.Publish(request);
+                await daemon.ReceiveAsync(Hang.Limit);
+                return waited.Elapsed < TimeSpan.FromSeconds(2);
+            },
+            Hang.Limit);
     }
 
     [Fact]
