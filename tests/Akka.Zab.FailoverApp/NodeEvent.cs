@@ -36,6 +36,9 @@ public enum EventKind
     /// <summary>The driver has resumed the process.</summary>
     Resumed,
 
+    /// <summary>The driver is about to make the node's port seem closed.</summary>
+    Rejected,
+
     /// <summary>The process has ended.</summary>
     Exited,
 }

@@ -91,6 +91,7 @@ public sealed class NemesisFactAttribute : FactAttribute
         {
             new Command([.. ServerNetwork.Namespaces, "ip", "link", "set", "lo", "up"]).Run();
             new Command("gcc", "--version").Run();
+            new Command("nft", "--version").Run();
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {

@@ -50,11 +50,14 @@ internal sealed class AppFailoverRun(string work) : IDisposable
         try
         {
             await using var site = new FailoverSite(
-                network, folder, setup.HasServers ? hosts[..3] : [], hosts[3..], setup.Settings, ZabEnsemble.Measured);
+                network, folder, setup.HasServers ? hosts[..3] : [], hosts[3..], "", ZabEnsemble.Measured)
+            {
+                IsEarly = setup.IsEarly,
+            };
             await AloneAsync(site.StartAsync);
             // The order changes with the round, so that the faults meet both first and restarted nodes. Isolation is
             // last: when it heals, Akka's resolver can down a survivor for the isolated node's accusations.
-            var (random, faults) = (new Random(round), FailoverTable.Faults);
+            var (random, faults) = (new Random(round), FailoverTable.Faults.Keys.ToList());
             var rotated = Enumerable.Range(round, faults.Count).Select(index => faults[index % faults.Count]);
             foreach (var fault in rotated.OrderBy(static fault => fault == NodeFault.Isolation))
             {
@@ -82,7 +85,7 @@ internal sealed class AppFailoverRun(string work) : IDisposable
         else await FailAsync();
         var ended = NodeEvent.Now;
         if (fault == NodeFault.CleanStop) await Task.WhenAll(site[host].ExitAsync(), Task.Delay(_lateAnswers));
-        else await site.KillAsync(host);
+        else if (fault is not (NodeFault.Restart or NodeFault.RestartOnNewPort)) await site.KillAsync(host);
         var events = fault == NodeFault.Isolation
             ? site.Events
             : await site.RecoverAsync([.. site.Nodes.Except([host])]);

@@ -9,19 +9,13 @@ internal sealed class ClusterFaultRun(string work) : IDisposable
 {
     private const int HostsPerSite = 8, MostSites = 30;
 
-    private const string LeaseMajority = """
-        akka.cluster.split-brain-resolver.active-strategy = lease-majority
-        akka.cluster.split-brain-resolver.lease-majority.lease-implementation = akka.zab-lease
-        """;
-
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private static readonly Setup[] Setups =
     [
-        new("Akka.NET alone", HasServers: false, IsEarly: false, ""),
-        new("Lease-majority", HasServers: true, IsEarly: false, LeaseMajority),
-        new("`WithZabSeedNodes`", HasServers: true, IsEarly: false, ""),
-        new("`WithZabDowning`", HasServers: true, IsEarly: true, ""),
+        new("Akka.NET alone", HasServers: false, IsEarly: false),
+        new("Default", HasServers: true, IsEarly: false),
+        new("`WithZabDowning`", HasServers: true, IsEarly: true),
     ];
 
     // The start of a site needs much CPU time.
@@ -35,7 +29,7 @@ internal sealed class ClusterFaultRun(string work) : IDisposable
     {
         if (sites > MostSites) throw new ArgumentException($"At most {MostSites} sites can run at once, not {sites}.");
         ConcurrentQueue<(ClusterFault Fault, Setup Setup)> pending = new(
-            from fault in ClusterFault.All
+            from fault in ClusterFault.Timed
             from setup in Setups
             where setup.HasServers || !fault.NeedsServers
             select (fault, setup));
@@ -52,7 +46,7 @@ internal sealed class ClusterFaultRun(string work) : IDisposable
         }));
         Console.WriteLine($"| | {string.Join(" | ", Setups.Select(static setup => setup.Title))} |");
         Console.WriteLine($"|---|{string.Concat(Setups.Select(static _ => "---:|"))}");
-        foreach (var fault in ClusterFault.All)
+        foreach (var fault in ClusterFault.Timed)
         {
             var cells = Setups.Select(setup => _cells.GetValueOrDefault((fault, setup), "–"));
             Console.WriteLine($"| {fault.Title} | {string.Join(" | ", cells)} |");
@@ -75,7 +69,7 @@ internal sealed class ClusterFaultRun(string work) : IDisposable
         var folder = Directory.CreateDirectory(Path.Combine(work, name)).FullName;
         await using var site = new FailoverSite(
             network, folder, setup.HasServers ? hosts[..3] : [], hosts[3..(3 + Math.Max(3, fault.Nodes))],
-            setup.Settings, ZabEnsemble.Measured)
+            "", ZabEnsemble.Measured)
         {
             IsEarly = setup.IsEarly,
         };
@@ -105,5 +99,5 @@ internal sealed class ClusterFaultRun(string work) : IDisposable
     }
 
     /// <summary>A column of the table.</summary>
-    private sealed record Setup(string Title, bool HasServers, bool IsEarly, string Settings);
+    private sealed record Setup(string Title, bool HasServers, bool IsEarly);
 }

@@ -3,9 +3,9 @@ using Akka.Zab.FailoverApp;
 
 namespace Akka.Zab.Benchmarks.Applications;
 
-/// <summary>What one fault did to one row's actors.</summary>
-/// <param name="Subject">The row.</param>
-/// <param name="Fault">The column.</param>
+/// <summary>What one fault did to one column's actors.</summary>
+/// <param name="Subject">The column.</param>
+/// <param name="Fault">The row.</param>
 /// <param name="Duration">The time until another node answered.</param>
 /// <param name="Waits">The wait of each request during the failover; null for a lost one.</param>
 /// <param name="Overlaps">The number of pairs of instances that conflict.</param>
@@ -15,31 +15,43 @@ internal sealed record FailoverSample(
 /// <summary>Prints the results of <see cref="AppFailoverRun"/>.</summary>
 internal static class FailoverTable
 {
-    /// <summary>The faults, in the order of their columns.</summary>
-    public static IReadOnlyList<NodeFault> Faults { get; } =
-        [NodeFault.Kill, NodeFault.Freeze, NodeFault.Isolation, NodeFault.CleanStop];
+    /// <summary>The faults, with the titles of their rows.</summary>
+    public static OrderedDictionary<NodeFault, string> Faults { get; } = new()
+    {
+        [NodeFault.Kill] = "The process crashes",
+        [NodeFault.ContainerCrash] = "Its container crashes",
+        [NodeFault.Restart] = "It restarts at its address",
+        [NodeFault.RestartOnNewPort] = "It restarts on a new port",
+        [NodeFault.Isolation] = "Its machine vanishes",
+        [NodeFault.Freeze] = "It freezes",
+        [NodeFault.CleanStop] = "It stops cleanly",
+    };
 
     public static void Print(IReadOnlyList<FailoverSample> samples)
     {
+        Subject[] subjects = [.. AppSetup.All.SelectMany(static setup => setup.Subjects)];
+        Console.WriteLine($"| | {string.Join(" | ", subjects.Select(static subject => subject.Title))} |");
+        Console.WriteLine($"|---|{string.Concat(subjects.Select(static _ => "---:|"))}");
+        foreach (var (fault, title) in Faults)
+            PrintRow(title, fault, static cell => Range(cell.Select(static sample => (TimeSpan?)sample.Duration)));
+        PrintRow(
+            "Longest wait in a clean stop", NodeFault.CleanStop,
+            static cell => Range(cell.Select(static sample => sample.Waits.Max())));
+        PrintRow(
+            "Requests lost in clean stops", NodeFault.CleanStop,
+            static cell => $"{cell.Sum(static sample => sample.Waits.Count(static wait => wait is null)):n0} of "
+                + $"{cell.Sum(static sample => sample.Waits.Count):n0}");
+        PrintRow("Overlaps", null, static cell => $"{cell.Sum(static one => one.Overlaps)} in {cell.Count} faults");
         Console.WriteLine(
-            "| | kill, s | freeze, s | isolation, s | clean stop, s | longest wait in a clean stop, s "
-            + "| requests lost in clean stops | overlaps | faults |");
-        Console.WriteLine("|---|---:|---:|---:|---:|---:|---:|---:|---:|");
-        foreach (var subject in AppSetup.All.SelectMany(static setup => setup.Subjects))
-        {
-            var row = samples.Where(sample => sample.Subject == subject).ToList();
-            var byFault = row.ToLookup(static sample => sample.Fault);
-            var durations = Faults.Select(fault => Range(byFault[fault].Select(sample => (TimeSpan?)sample.Duration)));
-            var stops = byFault[NodeFault.CleanStop].Select(static sample => sample.Waits).ToList();
-            var waits = stops.SelectMany(static stop => stop).ToList();
-            Console.WriteLine(
-                $"| {subject.Title} | {string.Join(" | ", durations)} | {Range(stops.Select(stop => stop.Max()))} "
-                + $"| {waits.Count(static wait => wait is null):n0} of {waits.Count:n0} "
-                + $"| {row.Sum(static sample => sample.Overlaps)} | {row.Count} |");
-        }
-        Console.WriteLine(
-            "\nThe first four columns have the time from the fault until another node answers. "
+            "\nA fault's row has the seconds from the fault until another node answers. "
             + "Times are medians, with their ranges.");
+
+        void PrintRow(string title, NodeFault? fault, Func<List<FailoverSample>, string> describe)
+        {
+            var cells = subjects.Select(subject => describe(
+                [.. samples.Where(sample => sample.Subject == subject && sample.Fault == (fault ?? sample.Fault))]));
+            Console.WriteLine($"| {title} | {string.Join(" | ", cells)} |");
+        }
     }
 
     /// <summary>The median and the range in seconds; empty without a value.</summary>

@@ -60,11 +60,48 @@ public sealed record ClusterFault(string Title, int Nodes, Func<FailoverSite, in
         NeedsServers = true,
     };
 
-    public static IReadOnlyList<ClusterFault> All { get; } =
+    public static ClusterFault RestartOfOnlyNode { get; } = new("The only node restarts", 1, async (site, nodes) =>
+    {
+        await site.RestartAsync(nodes[0], onNewPort: false);
+        return nodes;
+    });
+
+    /// <summary>The others must be served while the loop goes on, for at least two further crashes.</summary>
+    public static ClusterFault CrashLoop { get; } = new("One node keeps crashing", 3, async (site, nodes) =>
+    {
+        await FillMailboxesAsync(site, nodes[0]);
+        var began = NodeEvent.Now;
+        for (var restarts = 0; restarts < 2 || !site.IsServed(nodes[1..]); restarts++)
+        {
+            if (NodeEvent.Now - began > Hang.Limit) throw new TimeoutException("The crash loop stalls the others.");
+            await site.RestartAsync(nodes[0], onNewPort: true);
+            await site.UntilAsync("it has started", nodes, () => Task.FromResult(site.HasStarted(nodes[0])));
+            await Task.Delay(TimeSpan.FromSeconds(4));
+        }
+        await site.KillAsync(nodes[0]);
+        return nodes[1..];
+    });
+
+    /// <summary>Every permit expires, and the first node that returns finds the others' ports closed.</summary>
+    public static ClusterFault RestartOfProxies { get; } = new("All nodes' proxies restart", 3, async (site, nodes) =>
+    {
+        await FillMailboxesAsync(site, nodes[0]);
+        foreach (var node in nodes) site.Reject(node);
+        await Task.Delay(TimeSpan.FromSeconds(7));
+        site.Accept(nodes[^1]);
+        await Task.Delay(TimeSpan.FromSeconds(3));
+        await site.HealAsync();
+        return nodes;
+    });
+
+    /// <summary>The faults that the benchmark times.</summary>
+    public static IReadOnlyList<ClusterFault> Timed { get; } =
     [
-        CrashOfHalf, IsolationOfHalf, CrashOfMajority, CrashesInTurn, NetworkOutage, ServersWithMinority,
-        LossOfServers,
+        RestartOfOnlyNode, CrashOfHalf, IsolationOfHalf, CrashOfMajority, CrashesInTurn, NetworkOutage,
+        ServersWithMinority, LossOfServers,
     ];
+
+    public static IReadOnlyList<ClusterFault> All { get; } = [.. Timed, CrashLoop, RestartOfProxies];
 
     /// <summary>True if the fault does not exist for Akka.NET alone.</summary>
     public bool NeedsServers { get; init; }
@@ -91,6 +128,9 @@ public sealed record ClusterFault(string Title, int Nodes, Func<FailoverSite, in
 
         bool IsServed() => healthy.Where(site.IsRunning).ToArray() is [_, ..] running && site.IsServed(running);
     }
+
+    private static Task FillMailboxesAsync(FailoverSite site, int host) =>
+        site.IsLoaded ? site.FillMailboxesAsync(host, TimeSpan.FromSeconds(8)) : Task.CompletedTask;
 
     private static Task<int[]> SeparateAsync(FailoverSite site, int[] these, int[] those, int[] healthy)
     {

@@ -6,6 +6,18 @@ public enum NodeFault
     /// <summary><c>SIGKILL</c>.</summary>
     Kill,
 
+    /// <summary><c>SIGKILL</c>, after which its address is gone too.</summary>
+    ContainerCrash,
+
+    /// <summary><c>SIGKILL</c>, and a new process at once.</summary>
+    Restart,
+
+    /// <summary>The same, but the new process has another port.</summary>
+    RestartOnNewPort,
+
+    /// <summary>A firewall resets all of its connections, so that it only seems to have crashed.</summary>
+    Rejection,
+
     /// <summary><c>SIGSTOP</c>.</summary>
     Freeze,
 
@@ -26,7 +38,7 @@ public sealed class FailoverSite(
     : ApplicationSite(network, folder, servers, nodes, settings, zab)
 {
     private readonly List<NodeEvent> _events = [];
-    private readonly Dictionary<int, int> _numbers = [];
+    private readonly Dictionary<int, int> _numbers = [], _ports = [];
     private readonly string _shared = Directory.CreateDirectory($"{folder}/shared").FullName;
 
     /// <summary>True for persistent entities, backlogs and bad requests, which need servers.</summary>
@@ -76,6 +88,16 @@ public sealed class FailoverSite(
             case NodeFault.Kill:
                 await KillAsync(host);
                 break;
+            case NodeFault.ContainerCrash:
+                await KillAsync(host);
+                await IsolateAsync(host);
+                break;
+            case NodeFault.Restart or NodeFault.RestartOnNewPort:
+                await RestartAsync(host, onNewPort: fault == NodeFault.RestartOnNewPort);
+                break;
+            case NodeFault.Rejection:
+                Reject(host);
+                break;
             case NodeFault.Freeze:
                 Pause(host);
                 break;
@@ -95,6 +117,17 @@ public sealed class FailoverSite(
             () => Task.FromResult(outage.DurationOf(keys, Events) is not null));
         return outage;
     }
+
+    /// <summary>Kills a node, and starts another process on its host.</summary>
+    public async Task RestartAsync(int host, bool onNewPort)
+    {
+        await KillAsync(host);
+        if (onNewPort) _ports[host] = FailoverNode.Port + Started.Count;
+        StartIfEnded(host);
+    }
+
+    /// <summary>True once the latest process on a host sends its requests.</summary>
+    public bool HasStarted(int host) => Recent(host, EventKind.Sent, Events).Any();
 
     /// <summary>
     /// Ends all faults, restarts each node that ends, and waits until there is one cluster in which each actor runs
@@ -158,6 +191,12 @@ public sealed class FailoverSite(
         base.Pause(host);
     }
 
+    public override void Reject(int host)
+    {
+        Record(host, EventKind.Rejected);
+        base.Reject(host);
+    }
+
     protected override async Task ResumeAsync()
     {
         await base.ResumeAsync();
@@ -171,8 +210,8 @@ public sealed class FailoverSite(
             : (AddressesOf(Servers, InitSetup.AkkaPort), $"{Setup.Folder}/clients");
         string[] arguments =
         [
-            $"{number}", $"{ServerNetwork.AddressOf(host)}", seeds, certificates, IsLoaded ? _shared : "", $"{IsEarly}",
-            Settings,
+            $"{number}", $"{ServerNetwork.AddressOf(host)}", $"{_ports.GetValueOrDefault(host, FailoverNode.Port)}",
+            seeds, certificates, IsLoaded ? _shared : "", $"{IsEarly}", $"{_numbers.ContainsKey(host)}", Settings,
         ];
         var process = StartOn(host, Command.For(typeof(FailoverSite).Assembly, arguments));
         _numbers[host] = number;

@@ -20,39 +20,50 @@ public sealed record Overlap(OverlapKind Kind, Instance Old, Instance New);
 /// <remarks>
 /// An instance must end before one with a higher token starts. Only a frozen process is excused, because it cannot stop
 /// anything: if it is replaced meanwhile, its instance may act again after the freeze, but only with a lower token.
+/// The actors of a node that only seems to have crashed stop when their lease is lost. Until then they take no
+/// message, which <see cref="LateWork"/> checks.
 /// </remarks>
 public static class Overlaps
 {
     /// <summary>How long a resumed process may take to notice that its session has ended.</summary>
     public static readonly TimeSpan ResumeGrace = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time from a cut until the lease is lost, and the same grace.</summary>
+    public static readonly TimeSpan CutOffGrace = TimeSpan.FromSeconds(20) + ResumeGrace;
+
     /// <param name="events">The events of all nodes. Those of each node are in their order.</param>
     public static List<Overlap> Find(IReadOnlyList<NodeEvent> events)
     {
         var freezes = FreezesOf(events);
+        NodeEvent[] cuts = [.. events.Where(static one => one.Kind == EventKind.Rejected)];
         return
         [
             .. from ofKey in Instance.AllOf(events).GroupBy(instance => instance.Key)
                let ordered = ofKey.OrderBy(instance => (instance.Token, instance.Start)).ToArray()
                from old in ordered.Index()
                from newer in ordered.Skip(old.Index + 1)
-               let kind = Judge(old.Item, newer, freezes)
+               let kind = Judge(old.Item, newer, freezes, cuts)
                where kind is not null
                select new Overlap(kind.Value, old.Item, newer),
         ];
     }
 
-    private static OverlapKind? Judge(Instance old, Instance newer, List<Freeze> freezes)
+    private static OverlapKind? Judge(Instance old, Instance newer, List<Freeze> freezes, NodeEvent[] cuts)
     {
         if (old.End > newer.Start)
         {
             if (old.Token < newer.Token && freezes.Exists(freeze => freeze.Excuses(old, newer))) return null;
+            if (old.Token < newer.Token && Array.Exists(cuts, cut => HasOnlyWaited(old, newer, cut))) return null;
             return old.Start > newer.Start ? OverlapKind.TokenFell : OverlapKind.RanTogether;
         }
         // An entity or a cluster singleton keeps its token while its node keeps the lease.
         var mayShare = old.Token == 0 || (old.Node == newer.Node && old.Key != ActorKeys.Fenced);
         return old.Token == newer.Token && !mayShare ? OverlapKind.TokenShared : null;
     }
+
+    private static bool HasOnlyWaited(Instance old, Instance newer, NodeEvent cut) =>
+        cut.Node == old.Node && old.Start < newer.Start && cut.At < newer.Start
+        && old.End <= cut.At + CutOffGrace;
 
     private static List<Freeze> FreezesOf(IReadOnlyList<NodeEvent> events) =>
     [

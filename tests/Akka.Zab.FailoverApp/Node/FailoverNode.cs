@@ -25,18 +25,22 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
     private bool IsLoaded => shared.Length > 0;
 
     /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
+    /// <param name="port">The port of Akka.Remote.</param>
     /// <param name="settings">HOCON that overrides the defaults.</param>
     /// <param name="isEarly">True to call <c>WithZabDowning</c>, if there are servers.</param>
-    public async Task RunAsync(string settings, bool isEarly)
+    /// <param name="isRestart">True if a node has run on this host before.</param>
+    public async Task RunAsync(int port, string settings, bool isEarly, bool isRestart)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddAkka(ApplicationSite.SystemName, akka =>
         {
-            akka.AddHocon($"{DemoSettings.FewerThreads}\n{settings}", HoconAddMode.Prepend).WithRemoting(host, Port);
+            akka.AddHocon($"{DemoSettings.FewerThreads}\n{settings}", HoconAddMode.Prepend).WithRemoting(host, port);
             if (HasServers) UseServers(akka);
             else akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds.Split(',').Select(AddressOf)] });
             if (HasServers && isEarly) akka.WithZabDowning();
             AddActors(akka, number, isLeased: HasServers, isPersistent: IsLoaded);
+            akka.WithActors(
+                (system, actors) => system.ActorOf(Props.Create(() => new Requester(number, actors, isRestart))));
             if (IsLoaded) AddLoad(akka, number, shared);
         });
         await builder.Build().RunAsync();
@@ -54,7 +58,6 @@ internal sealed class FailoverNode(int number, string host, string seeds, string
             key => isPersistent ? Props.Create(() => new Ledger(node, key)) : Worker.PropsOf(node, key, token),
             HashCodeMessageExtractor.Create(maxNumberOfShards: 100, request => (request as string)?.Split(' ')[0]),
             new ShardOptions { StateStoreMode = StateStoreMode.DData });
-        akka.WithActors((system, actors) => system.ActorOf(Props.Create(() => new Requester(node, actors))));
     }
 
     private static void AddLoad(AkkaConfigurationBuilder akka, int node, string folder) => akka

@@ -18,9 +18,12 @@ internal sealed class Requester : ReceiveActor, IWithTimers
     private long _number;
     private bool _hasSeenAllNodes;
 
-    public Requester(int node, IReadOnlyActorRegistry actors)
+    /// <param name="node">The number of this process.</param>
+    /// <param name="actors">Has the proxies and the region.</param>
+    /// <param name="isRestart">True if the shards have been allocated before.</param>
+    public Requester(int node, IReadOnlyActorRegistry actors, bool isRestart)
     {
-        (_node, _actors) = (node, actors);
+        (_node, _actors, _hasSeenAllNodes) = (node, actors, isRestart);
         Receive<Tick>(_ => SendRequests());
         Receive<string>(answer =>
         {

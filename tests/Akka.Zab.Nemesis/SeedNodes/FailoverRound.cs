@@ -15,7 +15,10 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
     private static readonly TimeSpan _longBacklog = TimeSpan.FromSeconds(20), _shortBacklog = TimeSpan.FromSeconds(3);
 
     private static readonly NodeFault[] _shortRound =
-        [NodeFault.Kill, NodeFault.Freeze, NodeFault.Isolation, NodeFault.BridgedCut];
+        [NodeFault.Kill, NodeFault.Rejection, NodeFault.Freeze, NodeFault.Isolation, NodeFault.BridgedCut];
+
+    private static readonly ClusterFault[] _shortRoundOfCluster =
+        [ClusterFault.ServersWithMinority, ClusterFault.CrashLoop, ClusterFault.RestartOfProxies];
 
     /// <summary>Runs one round. A long one has every fault, including the <see cref="SampleFaults"/>.</summary>
     public static async Task RunAsync(SiteSetup setup)
@@ -37,7 +40,7 @@ internal sealed class FailoverRound(FailoverSite site, Random random)
         (string Name, Func<Task<int[]>> InjectAsync)[] faults =
         [
             .. (isShort ? _shortRound : Enum.GetValues<NodeFault>()).Select(FaultOfLeader),
-            .. (isShort ? [ClusterFault.ServersWithMinority] : ClusterFault.All).Select(FaultOfCluster),
+            .. (isShort ? _shortRoundOfCluster : ClusterFault.All).Select(FaultOfCluster),
             .. (isShort ? [] : new SampleFaults(site, random, SiteSetup.StableAfter, isEvicting: true).All)
                 .Select(FaultOfAnybody),
         ];

@@ -32,6 +32,15 @@ public sealed class OverlapsTests
         string history, params OverlapKind[] expected) => Assert.Equal(expected, Find(ActorKeys.Singleton, history));
 
     [Theory]
+    [InlineData("0 1 Started 5, 1 1 Rejected, 8 2 Started 6, 21 1 Stopped 5")]
+    [InlineData("0 1 Started 5, 1 1 Rejected, 8 2 Started 6, 27 1 Stopped 5", RanTogether)]
+    [InlineData("0 1 Started 5, 1 2 Started 6, 2 1 Rejected, 21 1 Stopped 5", RanTogether)]
+    [InlineData("0 1 Started 5, 1 3 Rejected, 8 2 Started 6, 21 1 Stopped 5", RanTogether)]
+    [InlineData("1 1 Rejected, 8 2 Started 6, 9 1 Started 5, 21 1 Stopped 5", TokenFell)]
+    public void A_firewall_excuses_only_a_stop_with_the_lease(string history, params OverlapKind[] expected) =>
+        Assert.Equal(expected, Find(ActorKeys.Singleton, history));
+
+    [Theory]
     [InlineData("0 1 Started, 1 1 Stopped, 2 2 Started")]
     [InlineData("0 1 Started, 1 1 Frozen, 11 2 Started, 20 1 Exited")]
     [InlineData("0 1 Started, 1 1 Frozen, 11 2 Started, 20 1 Resumed, 21 1 Exited", RanTogether)]

@@ -88,6 +88,11 @@ public abstract class ApplicationSite : IAsyncDisposable
     /// <summary>Drops all packets between a host and the others.</summary>
     public Task IsolateAsync(int host) => _network.IsolateAsync(host);
 
+    /// <inheritdoc cref="ServerNetwork.Reject"/>
+    public virtual void Reject(int host) => _network.Reject(host);
+
+    public void Accept(int host) => _network.Accept(host);
+
     /// <summary>Resumes the paused processes, undoes all cuts, and restarts the servers that have ended.</summary>
     public async Task HealAsync()
     {

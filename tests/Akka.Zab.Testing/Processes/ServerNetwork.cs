@@ -12,6 +12,7 @@ public sealed class ServerNetwork
 {
     private readonly Dictionary<int, Process> _networks = [];
     private readonly HashSet<(int From, int To)> _cuts = [];
+    private readonly HashSet<int> _firewalls = [];
 
     /// <summary>Creates the namespaces and makes this process the router.</summary>
     public ServerNetwork(IEnumerable<int> servers)
@@ -86,9 +87,34 @@ public sealed class ServerNetwork
         lock (_cuts) return ChangeAsync("add", [.. ways.Where(_cuts.Add)]);
     }
 
-    /// <summary>Undoes all cuts.</summary>
+    /// <summary>Resets all TCP connections to and from a server, as if no process ran there. Needs nftables.</summary>
+    public void Reject(int server)
+    {
+        const string Rule = "tcp flags & rst == 0 reject with tcp reset";
+        lock (_cuts)
+        {
+            if (!_firewalls.Add(server)) return;
+            Nft(server, $$"""
+                table inet firewall {
+                  chain received { type filter hook input priority 0; iifname zab0 {{Rule}}; }
+                  chain sent { type filter hook output priority 0; oifname zab0 {{Rule}}; }
+                }
+                """);
+        }
+    }
+
+    /// <summary>Undoes <see cref="Reject"/>.</summary>
+    public void Accept(int server)
+    {
+        lock (_cuts)
+            if (_firewalls.Remove(server))
+                Nft(server, "delete table inet firewall");
+    }
+
+    /// <summary>Undoes all cuts and rejections.</summary>
     public Task HealAllAsync()
     {
+        foreach (var server in _networks.Keys) Accept(server);
         lock (_cuts) return ChangeAsync("del", [.. _cuts.ToArray().Where(_cuts.Remove)]);
     }
 
@@ -99,6 +125,8 @@ public sealed class ServerNetwork
         var (exitCode, output) = await new Command("ip", "-batch", "-").RunAsync(input: rules);
         if (exitCode != 0) throw new InvalidOperationException($"'ip -batch' failed on:\n{rules}{output}");
     }
+
+    private void Nft(int server, string script) => new Command([.. In(server), "nft", script]).Run();
 
     private static string Of(Process holder) => $"/proc/{holder.Id}/ns/net";
 
