@@ -41,6 +41,8 @@ internal sealed class ActorFence : IMessageGate
     /// <param name="closed">Called once, before the first of them is stopped for this hold. Must not throw.</param>
     public static void Raise(ActorCell owner, Hold hold, Action? closed = null)
     {
+        // The application may have added a journal's section since the start.
+        ReplayFilter.RequireOff(owner.System);
         ActorPlugins.Add(((ExtendedActorSystem)owner.System).ActorPipelineResolver, Installer);
         Owners.AddOrUpdate(owner.Self, new ActorFence(hold, Above(owner), NodePermit.Of(owner.System), closed));
     }
