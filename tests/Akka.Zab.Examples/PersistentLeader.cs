@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Coordination;
 using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Akka.Zab.Client.Leadership;
@@ -18,8 +19,9 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
 
     private sealed class Ledger : ReceivePersistentActor
     {
-        public Ledger(ChannelWriter<IActorRef> recovered)
+        public Ledger(ChannelWriter<IActorRef> recovered, string journal)
         {
+            JournalPluginId = journal;
             var entries = "";
             Recover<string>(entry => entries += entry);
             Recover<RecoveryCompleted>(_ => recovered.TryWrite(Self));
@@ -36,7 +38,50 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
 
     private sealed class Office : ReceiveActor
     {
-        public Office(ChannelWriter<IActorRef> recovered) => Context.ActorOf(Props.Create(() => new Ledger(recovered)));
+        public Office(ChannelWriter<IActorRef> recovered) =>
+            Context.ActorOf(Props.Create(() => new Ledger(recovered, "")));
+    }
+
+    /// <summary>Takes a lease as Akka's shard does, and then starts its entity.</summary>
+    private sealed class Shard : ReceiveActor
+    {
+        private readonly Coordination.Lease _lease =
+            LeaseProvider.Get(Context.System).GetLease("app-shard-ledgers-1", "zab-lease", Context.Self.Path.Name);
+
+        public Shard(Props entity)
+        {
+            _lease.Acquire().PipeTo(Self);
+            Receive<bool>(_ => Context.ActorOf(entity));
+        }
+
+        protected override void PostStop() => _lease.Release();
+    }
+
+    [Theory, InlineData("akka.persistence.journal.ledgers", true), InlineData("shop.journals.ledgers", false)]
+    public async Task An_entity_recovers_all_events_after_its_lease_returns_to_a_process(string journal, bool isRunning)
+    {
+        // The entity names its journal, which is not the default one.
+        var settings = $$"""
+            akka.persistence.journal.plugin = akka.persistence.journal.inmem
+            zab-lease {
+              lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"
+              connect-string = "{{await ConnectStringAsync(Via.Wire)}}"
+            }
+            """;
+        using ActorSystem first = Node(journal, settings), second = Node(journal, settings);
+        var (entity, entries) = (Props.Create(() => new Ledger(_recovered.Writer, journal)), "");
+        if (isRunning) first.Stop(await RecoverAsync(first, entity));
+
+        foreach (var (node, entry) in new[] { (first, "a"), (second, "b"), (first, "c"), (second, "d"), (first, "e") })
+        {
+            var shard = node.ActorOf(Props.Create(() => new Shard(entity)), entry);
+            entries = await (await _recovered.Reader.ReadAsync(ct)).Ask<string>(entry, ct);
+            node.Stop(shard);
+            await shard.WatchAsync(ct);
+        }
+
+        Assert.Equal("abcde", entries);
+        await Task.WhenAll(first.Terminate(), second.Terminate());
     }
 
     [Theory, InlineData(Standard), InlineData("akka.persistence.journal.ledgers"), InlineData("ledgers")]
@@ -166,11 +211,11 @@ public sealed class PersistentLeader(Ensembles ensembles) : Example(ensembles), 
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    private Props LedgerProps() => Props.Create(() => new Ledger(_recovered.Writer));
+    private Props LedgerProps() => Props.Create(() => new Ledger(_recovered.Writer, ""));
 
-    private ValueTask<IActorRef> RecoverAsync(ActorSystem node)
+    private ValueTask<IActorRef> RecoverAsync(ActorSystem node, Props? ledger = null)
     {
-        node.ActorOf(LedgerProps());
+        node.ActorOf(ledger ?? LedgerProps());
         return _recovered.Reader.ReadAsync(ct);
     }
 
