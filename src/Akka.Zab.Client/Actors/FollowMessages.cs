@@ -10,8 +10,8 @@ namespace Akka.Zab.Client.Actors;
 /// <remarks>
 /// <para>
 /// The states are those of a <see cref="ZnodeCache"/>, which the followers of one path share. So a state can lag behind
-/// the actor's own writes, and is the last known one during an outage. Unreadable descendants are omitted, and a change
-/// of ACLs or credentials shows only after the next reconnect.
+/// the actor's own writes, and is the last known one during an outage. Unreadable descendants are omitted. A change
+/// of their ACLs shows when the subtree is read again: every 10 s, or less often if it is large.
 /// </para>
 /// <para>
 /// The next state is sent when the actor has handled the previous message, so a slow actor skips states. An actor that
@@ -22,8 +22,9 @@ namespace Akka.Zab.Client.Actors;
 /// fails at that state does not spin. A new state is not delayed.
 /// </para>
 /// <para>
-/// A <see cref="Status.Failure"/> whose state is this request ends it: the znode may not be read, the credentials were
-/// refused, or the client actor has stopped. An invalid path fails only to the sender.
+/// A <see cref="Status.Failure"/> whose state is this request ends it: the first state may not be read, or the client
+/// actor has stopped. An invalid path fails only to the sender. Once a path has been read, a denying ACL or refused
+/// credentials are logged and retried, and its followers keep the last state.
 /// </para>
 /// </remarks>
 /// <param name="Path">The root of the subtree, which need not exist. All of it is kept in memory.</param>
