@@ -136,6 +136,7 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
     [InlineData("[{'Host':'a','Port':1,'Tls':1},{'Host':'a','Port':2}]", "aa")]
     [InlineData("[{'Host':'a','Port':1,'Tls':1},{'Host':'a'}]", "aa")]
     [InlineData("[{'Host':'a','Tls':1},{'Host':'a'}]", "a")]
+    [InlineData("[{'Host':'a','Port':1,'Tls':1},{'Host':'b','Port':2,'Tls':2}]", "ba")]
     public async Task An_element_inherits_no_fields_of_another(string routes, string hosts)
     {
         await using var mail = await StartAsync($"{{'Routes':{routes}}}");
@@ -146,18 +147,7 @@ public sealed partial class ConfigurationDocumentTests(Ensembles ensembles) : Te
     }
 
     [Fact]
-    public async Task Changed_elements_keep_their_fields_by_their_first_property()
-    {
-        await using var mail = await StartAsync(
-            "{'Routes':[{'Host':'a','Port':1,'Tls':1},{'Host':'b','Port':2,'Tls':2}]}");
-
-        await mail.UpdateAsync(_ => RoutesTo("ba"));
-
-        await AssertStoredAsync("{'Routes':[{'Host':'b','Tls':2},{'Host':'a','Tls':1}]}");
-    }
-
-    [Fact]
-    public async Task A_name_identifies_an_element_before_its_first_property()
+    public async Task A_name_identifies_an_element()
     {
         await using var mail = await StartAsync("{'Users':[{'Role':'dev','Name':'bob','Admin':true}]}");
 

@@ -60,14 +60,12 @@ internal sealed class ListSuccessors
 
     private static string TextOf(JsonNode? node) => node?.ToJsonString() ?? "null";
 
-    /// <summary>Returns an object's Id, Key or Name, or else its first property; null if that has no value.</summary>
+    /// <summary>Returns an object's Id, Key or Name; null if it has none, or that has no value.</summary>
     private static string? KeyOf(JsonNode? element, JsonTypeInfo type)
     {
         if (element is not JsonObject fields || type.Derived(name => fields[name]?.ToString()) is not { } derived)
             return null;
-        var key = KeyNames.Select(derived.FindProperty)
-            .Concat(derived.Properties.Select(property => derived.FindProperty(property.Name)))
-            .FirstOrDefault(static property => property is not null);
+        var key = KeyNames.Select(derived.FindProperty).FirstOrDefault(static property => property is not null);
         return key is null ? null : fields[key.Name]?.ToJsonString();
     }
 }

@@ -105,14 +105,14 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// Fields that <typeparamref name="T"/> lacks are kept at every depth, unless their object is removed, gets another
     /// derived type, or has a converter or extension data. In a list, they follow their element to its new index. A
     /// changed element is recognised by its key, which must be unique in the list: its property <c>Id</c>, <c>Key</c>
-    /// or <c>Name</c>, or else its first property. To delete such a field, write the znode.
+    /// or <c>Name</c>. To delete such a field, write the znode.
     /// </para>
     /// <para>One session's updates take turns, as in <see cref="ZabValue.UpdateAsync"/>.</para>
     /// </remarks>
     /// <exception cref="JsonException">The stored document is invalid.</exception>
     /// <exception cref="InvalidOperationException">
-    /// It is unclear which element of a list such fields belong to, as after a change of its key, or if one update
-    /// both removes it and adds another. Nothing was written.
+    /// It is unclear which element of a list such fields belong to: a changed element has no key or another one, or one
+    /// update both removes it and adds another. Nothing was written.
     /// </exception>
     /// <exception cref="ConnectionLossException">
     /// The connection was lost and others have since changed the settings, so the outcome is unknown. Read them to
