@@ -5,7 +5,8 @@ namespace Akka.Zab.Client.Leadership;
 /// <summary>Decides how long a candidate stays out of its election after a term, or after a failure to join.</summary>
 /// <remarks>
 /// One bad request must not make a singleton unavailable, so a term that ended with an exception in a handler has only
-/// a short pause. An instance that fails at every request must not spin, so those pauses are earned by leading.
+/// a short pause. An instance that fails at every request must not spin, so those pauses are earned by leading, or by
+/// handling a request. The term and the election's loop call this class in turn.
 /// </remarks>
 internal sealed class RejoinPauses
 {
@@ -23,6 +24,14 @@ internal sealed class RejoinPauses
 
     /// <summary>Records that a handler's exception ends the current term. Any thread may call this.</summary>
     public void NoteException() => Volatile.Write(ref _hasThrown, 1);
+
+    /// <summary>Records that the failed instance had handled a request.</summary>
+    public void NoteProgress() => _credit = MaxCredit;
+
+    /// <summary>True if the next term would get a short pause too, so that it may inherit the requests.</summary>
+    /// <remarks>Otherwise the retries of a bad request would pile up during long pauses, and end every term.</remarks>
+    /// <param name="term">How long the failed instance has led.</param>
+    public bool AllowsAnotherFailure(TimeSpan term) => _credit + term >= 2 * Price;
 
     /// <summary>Returns the next pause.</summary>
     /// <param name="term">How long the candidate has led; zero if it could not join.</param>

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Leadership;
 
 namespace Akka.Zab.Actors.Tests.Singletons;
 
-/// <summary>A singleton that records numbers, and answers any text with its fencing token.</summary>
+/// <summary>A singleton that records numbers, answers any text with its fencing token, and throws at a Boolean.</summary>
 internal sealed class Counter : ReceiveActor
 {
     private readonly Journal _journal;
@@ -14,6 +14,11 @@ internal sealed class Counter : ReceiveActor
         _journal = journal;
         journal.Lifecycle.Enqueue("start");
         Receive<int>(journal.Numbers.Enqueue);
+        Receive<bool>(void (_) =>
+        {
+            journal.Failure.Task.Wait(Hang.Limit);
+            throw new FormatException("The test fails this request.");
+        });
         Receive<string>(_ => Sender.Tell(term.FencingToken));
     }
 
@@ -27,6 +32,9 @@ internal sealed class Counter : ReceiveActor
         public ConcurrentQueue<string> Lifecycle { get; } = [];
 
         public ConcurrentQueue<int> Numbers { get; } = [];
+
+        /// <summary>Lets the handler of a Boolean throw.</summary>
+        public TaskCompletionSource Failure { get; } = new();
 
         public Props PropsOf(BecomeLeader term) => Props.Create(() => new Counter(term, this));
     }

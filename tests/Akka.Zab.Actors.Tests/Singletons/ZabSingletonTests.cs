@@ -85,6 +85,38 @@ public sealed class ZabSingletonTests(OneServer server) : MessageTest(server), I
         }
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task The_messages_behind_those_that_throw_reach_the_next_instance_once_and_in_order(bool isRemote)
+    {
+        var proxy = Start(Node());
+        await Counter.TokenAsync(proxy);
+        if (isRemote)
+        {
+            Start(Node());
+            await UntilChildrenAsync(Election, 2);
+            proxy = ZabSingleton.StartProxy(Node(), "billing");
+        }
+        var (token, sent) = (await Counter.TokenAsync(proxy), 0);
+        while (sent < 50)
+        {
+            if (sent % 10 == 0) proxy.Tell(true);
+            proxy.Tell(sent++);
+        }
+        var answer = Counter.TokenAsync(proxy);
+
+        _journal.Failure.SetResult();
+        await OneServer.UntilAsync(() =>
+        {
+            if (sent < 900) proxy.Tell(sent++);
+            return answer.IsCompleted;
+        });
+
+        Assert.True(await answer > token);
+        await Counter.TokenAsync(proxy);
+        Assert.Equal(Enumerable.Range(0, sent), _journal.Numbers);
+        Assert.Equal(5, _journal.Lifecycle.Count(static step => step == "stop"));
+    }
+
     [Fact]
     public async Task A_constructor_that_throws_passes_the_term_on_and_loses_no_message()
     {

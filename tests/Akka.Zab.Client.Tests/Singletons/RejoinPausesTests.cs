@@ -32,6 +32,30 @@ public sealed class RejoinPausesTests
             [1, 2, 4, 8, 8], Enumerable.Range(0, 5).Select(_ => _pauses.After(TimeSpan.FromSeconds(1)).TotalSeconds));
     }
 
+    [Fact]
+    public void An_instance_that_has_handled_a_request_ends_the_backoff()
+    {
+        Throw(times: 13, termMs: 10);
+
+        _pauses.NoteProgress();
+
+        Assert.Equal([0.1, 0.1, 0.1, 0.1, 1], Throw(times: 5, termMs: 10));
+    }
+
+    [Fact]
+    public void Only_a_term_that_can_afford_to_fail_inherits_requests()
+    {
+        List<bool> inherits = [];
+        for (var term = 0; term < 8; term++)
+        {
+            inherits.Add(_pauses.AllowsAnotherFailure(TimeSpan.Zero));
+            Throw(times: 1, termMs: 0);
+        }
+
+        Assert.Equal([true, true, true, false, false, false, false, false], inherits);
+        Assert.True(_pauses.AllowsAnotherFailure(TimeSpan.FromSeconds(1)));
+    }
+
     private double[] Throw(int times, int termMs) =>
     [
         .. Enumerable.Range(0, times).Select(_ =>

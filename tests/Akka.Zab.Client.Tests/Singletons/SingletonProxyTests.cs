@@ -61,6 +61,37 @@ public sealed class SingletonProxyTests : SingletonActorTest
     }
 
     [Fact]
+    public void Returned_requests_precede_the_buffered_ones_and_count_towards_the_limit()
+    {
+        var other = CreateTestProbe();
+        Lead(5);
+        Signal(Close, 5);
+        _leader.ReceiveN(2);
+        _proxy.Tell("d", TestActor);
+
+        Return(5, other, "a", "b", "c");
+        Lead(6);
+
+        _leader.ExpectMsgFrom(other, "b");
+        _leader.ExpectMsgFrom(other, "c");
+        _leader.ExpectMsgFrom(TestActor, "d");
+    }
+
+    [Fact]
+    public void Requests_that_return_after_the_next_term_has_opened_are_dropped()
+    {
+        Lead(5);
+        Lead(6);
+
+        Return(5, TestActor, "a");
+        Elect(7);
+        Return(5, TestActor, "b");
+        Signal(Open, 7);
+
+        ExpectNothingSent();
+    }
+
+    [Fact]
     public void Signals_of_an_earlier_term_change_nothing()
     {
         Elect(6);
@@ -286,6 +317,15 @@ public sealed class SingletonProxyTests : SingletonActorTest
     }
 
     private void Signal(SingletonStep step, long token) => _proxy.Tell(new SingletonSignal(step, token), _manager);
+
+    private void Return(long token, IActorRef sender, params string[] requests)
+    {
+        var returns = Sys.ActorSelection(_proxy.Path / SingletonProxy.ReturnsName);
+        returns.Tell(new SingletonSignal(Close, token));
+        foreach (var request in requests) returns.Tell(request, sender);
+        returns.Tell(new Identify(null), TestActor);
+        ExpectMsg<ActorIdentity>();
+    }
 
     private void Elect(long token)
     {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.TestKit;
 using Akka.Zab.Client.Leadership;
 using static Akka.Zab.Client.SingletonStep;
@@ -125,8 +126,69 @@ public sealed class SingletonTermTests : SingletonActorTest
             .ExpectOne(() => Sys.ActorSelection(term.Path / "singleton").Tell(Kill.Instance));
 
         proxy.ExpectMsg(new SingletonSignal(Close, 5));
+        proxy.Send(term, new SingletonSignal(Closed, 5));
         ExpectTerminated(term);
         Assert.Equal(RejoinPauses.Short, _pauses.After(TimeSpan.Zero));
+    }
+
+    [Fact]
+    public void A_failure_returns_the_stashed_and_the_late_requests_but_not_the_instances_other_messages()
+    {
+        var (term, instance, proxy) = StartFailing(out var returns);
+        var other = CreateTestProbe();
+        other.Send(term, "a");
+        Settle(term);
+        instance.Tell("the result of a task", ActorRefs.NoSender);
+        instance.Tell("a", instance);
+        term.Tell("to its parent", instance);
+        term.Tell("b", TestActor);
+        term.Tell(new FormatException("The test fails this request."), TestActor);
+        term.Tell("c", TestActor);
+
+        ExpectMsg(new SingletonSignal(Close, 5));
+        term.Tell("late", TestActor);
+        term.Tell(new SingletonSignal(Closed, 5), proxy);
+
+        returns.ExpectMsg(new SingletonSignal(Close, 5));
+        returns.ExpectMsgFrom(other, "a");
+        foreach (var request in new[] { "b", "c", "late" }) returns.ExpectMsgFrom(TestActor, request);
+        ExpectTerminated(term);
+    }
+
+    [Fact]
+    public void A_proxy_that_does_not_answer_only_delays_the_return()
+    {
+        var (term, _, _) = StartFailing(out var returns);
+        term.Tell(new FormatException("The test fails this request."), TestActor);
+        term.Tell("a", TestActor);
+        ExpectMsg(new SingletonSignal(Close, 5));
+        Settle(term);
+
+        Advance(SingletonTerm.ProxyTimeout);
+
+        Assert.Equal([new SingletonSignal(Close, 5), "a"], returns.ReceiveN(2));
+        ExpectTerminated(term);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Requests_that_cannot_return_are_dead_letters(bool isProxyOld)
+    {
+        for (var failures = 0; failures < 3 && !isProxyOld; failures++)
+        {
+            _pauses.NoteException();
+            _pauses.After(TimeSpan.Zero);
+        }
+        var (term, _, proxy) = StartFailing(out _, isProxyOld ? "other" : SingletonProxy.ReturnsName);
+        var letters = CreateTestProbe();
+        Sys.EventStream.Subscribe<DeadLetter>(letters);
+        term.Tell(new FormatException("The test fails this request."), TestActor);
+        term.Tell("a", TestActor);
+        ExpectMsg(new SingletonSignal(Close, 5));
+
+        term.Tell(new SingletonSignal(Closed, 5), proxy);
+
+        letters.FishForMessage<DeadLetter>(static letter => letter.Message is "a");
+        ExpectTerminated(term);
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -155,6 +217,28 @@ public sealed class SingletonTermTests : SingletonActorTest
         return proxy;
     }
 
+    /// <summary>Starts a stashing instance, and a proxy whose signals go to the test actor.</summary>
+    private (IActorRef Term, IActorRef Instance, IActorRef Proxy) StartFailing(
+        out TestProbe returns, string childName = SingletonProxy.ReturnsName)
+    {
+        var term = Watch(Start(Props.Create(() => new Stasher(TestActor))));
+        var instance = ExpectMsg<IActorRef>();
+        var child = Relay.To(returns = CreateTestProbe());
+        var proxy = Sys.ActorOf(Props.Create(() => new ProxyStub(TestActor, child, childName)));
+        term.Tell(new SingletonSignal(Hello, 5), proxy);
+        ExpectMsg(new SingletonSignal(Open, 5));
+        return (term, instance, proxy);
+    }
+
+    private sealed class ProxyStub : ReceiveActor
+    {
+        public ProxyStub(IActorRef probe, Props child, string childName)
+        {
+            Context.ActorOf(child, childName);
+            ReceiveAny(probe.Forward);
+        }
+    }
+
     private sealed class SlowStarter : ReceiveActor
     {
         public SlowStarter(Task constructed) => constructed.Wait(Hang.Limit);
@@ -170,7 +254,11 @@ public sealed class SingletonTermTests : SingletonActorTest
                 Become(() => Receive<string>(probe.Forward));
                 Stash.UnstashAll();
             });
-            ReceiveAny(_ => Stash.Stash());
+            ReceiveAny(message =>
+            {
+                Stash.Stash();
+                if (message is FormatException failure) throw failure;
+            });
         }
 
         public IStash Stash { get; set; } = null!;
