@@ -131,6 +131,39 @@ public sealed class WorkLifetimeTests(DenyOpenServer server)
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task A_failed_run_is_retried_after_a_pause_and_degrades_the_host_until_then()
+    {
+        using var host = await BuildAsync("job");
+        _work = _ => throw new IOException("The shard is away.");
+        await StartAsync(host);
+        var zab = await ClientOf(host);
+        await UntilAsync(zab, RunState.Failed);
+        await UntilAsync(host, HealthStatus.Degraded);
+
+        _work = null;
+        _end.SetResult();
+        _time.Advance(TimeSpan.FromSeconds(5));
+
+        await UntilAsync(zab, RunState.Succeeded);
+        await UntilAsync(host, HealthStatus.Healthy);
+        Assert.Equal(2, JobRecord.Parse((await zab.GetDataAsync($"{_path}/last-run")).Data)!.Last!.Attempt);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Without_retries_a_failure_is_final_and_the_health_check_names_it()
+    {
+        using var host = await BuildAsync("job without retries");
+        _end.SetException(new IOException("The shard is away."));
+        await StartAsync(host);
+
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+        await OneServer.UntilAsync(async () => (await health.CheckHealthAsync()).Entries.Values.Any(
+            static entry => entry.Status == HealthStatus.Healthy && entry.Description!.Contains("was the last")));
+        await host.StopAsync();
+    }
+
     [Theory]
     [InlineData(typeof(IOException))]
     [InlineData(typeof(TaskCanceledException))]
@@ -181,6 +214,7 @@ public sealed class WorkLifetimeTests(DenyOpenServer server)
         if (kind == "leader") services.AddLeaderService<Work>(_path);
         if (kind == "partition") services.AddPartitionedService<Work>(_path, 1);
         if (kind == "job") services.AddScheduledService<Work>(_path, "@hourly");
+        if (kind == "job without retries") services.AddScheduledService<Work>(_path, "@hourly", retry: false);
         services.AddHostedService<Bus>();
         return builder.Build();
     }

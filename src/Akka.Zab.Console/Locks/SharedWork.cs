@@ -19,7 +19,16 @@ internal sealed record PartitionSet(string Path, int Count, PartitionOwner[] Own
 /// <param name="Path">The job's znode.</param>
 /// <param name="Last">Its last run; null before the first.</param>
 /// <param name="Workers">Its workers, the leader first.</param>
-internal sealed record Job(string Path, JobRun? Last, Ephemeral[] Workers);
+internal sealed record Job(string Path, JobRun? Last, Ephemeral[] Workers)
+{
+    /// <summary>Describes the last run's next attempt or earlier failures; null if it has neither.</summary>
+    public string? Retries(DateTimeOffset now) => Last switch
+    {
+        { RetryAt: { } retryAt } => $"retry at {Display.Time(retryAt, now)}",
+        { Failures: > 0 and var failures } => $"after {Display.Count(failures, "failed attempt")}",
+        _ => null,
+    };
+}
 
 /// <summary>The number of items of a <see cref="ZabQueue"/> that one session has taken and not acknowledged.</summary>
 internal sealed record QueueClaims(string Path, long Session, int Count);

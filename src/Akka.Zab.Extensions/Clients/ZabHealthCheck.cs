@@ -48,12 +48,16 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
         var allWork = clients.ShutdownOrder.Work;
         var overdue = allWork.FirstOrDefault(static work => work.IsOverdue);
         var refused = allWork.FirstOrDefault(static work => work.Refusal is not null);
+        // A final failure is only mentioned, because nothing would end that status before the job's next occurrence.
+        var failed = allWork.Select(static work => work.Failure).MaxBy(static failure => failure?.IsRetried);
         return state switch
         {
             ConnectionState.Connected when refused is not null => Result(
                 HealthStatus.Degraded, $"This process cannot join {refused.Path}: {refused.Refusal}"),
             ConnectionState.Connected when overdue is not null => Result(
                 HealthStatus.Degraded, $"The work at {overdue.Path} should have ended, but still runs."),
+            ConnectionState.Connected when failed is var (isRetried, text) =>
+                Result(isRetried ? HealthStatus.Degraded : HealthStatus.Healthy, text),
             ConnectionState.Connected => Result(HealthStatus.Healthy, "Connected to the ensemble."),
             ConnectionState.ConnectedReadOnly => Result(
                 HealthStatus.Degraded, "Connected to a server that has no leader; it answers reads only."),

@@ -27,6 +27,21 @@ internal sealed class WorkTracker(string recipe, string path)
     public string? Refusal =>
         _refusal is var (reason, at) && Stopwatch.GetElapsedTime(at) < RefusalLifetime ? reason : null;
 
+    /// <summary>Returns the last run of a job that this process leads; otherwise null.</summary>
+    public Func<JobRun?> LastRun { get; set; } = static () => null;
+
+    /// <summary>Describes that run if it has failed, and has not succeeded since; otherwise null.</summary>
+    public (bool IsRetried, string Text)? Failure => LastRun() switch
+    {
+        { RetryAt: { } retryAt } run =>
+            (true, $"Attempt {run.Attempt} of {Describe(run)} has failed. The next starts at {retryAt:u}."),
+        { State: RunState.Running, Failures: > 0 } run =>
+            (true, $"Attempt {run.Attempt} of {Describe(run)} is running after a failure."),
+        { State: RunState.Failed } run =>
+            (false, $"Attempt {run.Attempt} of {Describe(run)} was the last, and failed."),
+        _ => null,
+    };
+
     /// <summary>Completes when no work runs.</summary>
     public Task Idle => Volatile.Read(ref _idle)?.Task ?? Task.CompletedTask;
 
@@ -70,6 +85,8 @@ internal sealed class WorkTracker(string recipe, string path)
         Instruments.OverdueWork.Add(change, Tags);
         Interlocked.Add(ref _overdue, change);
     });
+
+    private string Describe(JobRun run) => $"the run of {path} for {run.ScheduledAt:u}";
 
     private sealed class Mark : IDisposable
     {

@@ -7,7 +7,7 @@ namespace Akka.Zab.Extensions;
 internal static class CronSchedule
 {
     /// <exception cref="ArgumentException">The expression is invalid, or never occurs.</exception>
-    public static JobPlanner Parse(string schedule, TimeZoneInfo timeZone)
+    public static JobPlanner Parse(string schedule, TimeZoneInfo timeZone, bool retry = true)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(schedule);
         var fields = schedule.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -26,7 +26,7 @@ internal static class CronSchedule
         if (cron.GetNextOccurrence(DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc) is null)
             throw new ArgumentException(
                 $"The schedule \"{schedule}\" names a day that never occurs.", nameof(schedule));
-        return new JobPlanner(new ZonedSchedule(cron, IsInterval(fields), timeZone).Next);
+        return new JobPlanner(new ZonedSchedule(cron, IsInterval(fields), timeZone).Next) { Retries = retry };
     }
 
     /// <summary>True if a valid schedule has Quartz's <c>?</c>, and gives a weekday by its number.</summary>

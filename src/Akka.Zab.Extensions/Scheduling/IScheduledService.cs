@@ -3,7 +3,10 @@ namespace Akka.Zab.Extensions;
 /// <summary>A job for <c>AddScheduledService</c>. It is created in a new scope for each run.</summary>
 public interface IScheduledService
 {
-    /// <summary>Performs one run. If it returns or throws after the token was cancelled, it is repeated.</summary>
+    /// <summary>
+    /// Performs one run. If it returns or throws after the token was cancelled, it is repeated. If it throws otherwise,
+    /// it is retried by default.
+    /// </summary>
     /// <param name="run">The scheduled time and the fencing token.</param>
     /// <param name="cancellationToken">Cancelled when the host stops or this process loses the job.</param>
     Task RunAsync(ScheduledRun run, CancellationToken cancellationToken);
@@ -21,6 +24,6 @@ public sealed class ScheduledRun(DateTimeOffset scheduledAt, long fencingToken, 
     /// <summary>A number that increases whenever a process takes the job over.</summary>
     public long FencingToken { get; } = fencingToken;
 
-    /// <summary>1, or more if an interrupted attempt may have done part of the work.</summary>
+    /// <summary>1, or more if an interrupted or failed attempt may have done part of the work.</summary>
     public int Attempt { get; } = attempt;
 }

@@ -30,6 +30,7 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
             Rescheduled = OnRescheduled,
             Skipped = (first, run) => LogSkipped(log, settings.Path, first, run),
         };
+        Work.LastRun = () => _job.Current;
     }
 
     protected override Task RunAsync(CancellationToken stopping) =>
@@ -71,6 +72,8 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
         {
             RunState.Succeeded => (LogLevel.Information, "has succeeded"),
             RunState.Interrupted => (LogLevel.Warning, "was interrupted, and will be repeated"),
+            RunState.Failed when run.RetryAt is { } retryAt =>
+                (LogLevel.Warning, $"has failed, and will be retried at {retryAt:u}"),
             RunState.Failed => (LogLevel.Error, "has failed, and will not be repeated"),
             _ => (LogLevel.Error, $"is abandoned, because {JobPlanner.MaxCrashes} attempts ended without an outcome"),
         };

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Extensions;
@@ -12,8 +13,8 @@ public static class ZabSchedulingExtensions
     /// <summary>Adds a job that runs on a schedule, each time in only one of the processes that add it.</summary>
     /// <remarks>
     /// <para>
-    /// Runs do not overlap, and a run that was recorded as finished is not repeated. An interrupted run is repeated; of
-    /// several missed ones, the latest is made up for. The ensemble's clock decides when a run is due, unless the
+    /// Runs do not overlap, and a run that was recorded as succeeded is not repeated. An interrupted run is repeated;
+    /// of several missed ones, the latest is made up for. The ensemble's clock decides when a run is due, unless the
     /// services have a <see cref="TimeProvider"/> other than the system's.
     /// </para>
     /// <para>
@@ -39,18 +40,22 @@ public static class ZabSchedulingExtensions
     /// <param name="timeZone">The time zone of the schedule; null for UTC.</param>
     /// <param name="id">This process's name in the console; null for the machine name and process id.</param>
     /// <param name="client">The name of the client; empty for the default client.</param>
+    /// <param name="retry">
+    /// True to retry a run that throws: up to 8 times, after pauses that double from 5 s, and only before the next
+    /// occurrence. False makes its first failure final.
+    /// </param>
     /// <exception cref="ArgumentException">The path or the schedule is invalid, or the path is in use.</exception>
     public static IServiceCollection AddScheduledService<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
         this IServiceCollection services, string path, string schedule, TimeZoneInfo? timeZone = null,
-        string? id = null, string client = "")
+        string? id = null, string client = "", bool retry = true)
         where T : class, IScheduledService
     {
         ArgumentNullException.ThrowIfNull(services);
         timeZone ??= TimeZoneInfo.Utc;
         var job = new JobSettings(
             Paths.Check(path), client, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", schedule, timeZone,
-            CronSchedule.Parse(schedule, timeZone));
+            CronSchedule.Parse(schedule, timeZone, retry));
         // Two jobs would share one election, and only one of them would ever run.
         if (services.Where(static service => service.ServiceType == typeof(JobSettings))
             .Any(other => other.ImplementationInstance is JobSettings had && (had.Path, had.Client) == (path, client)))
@@ -61,4 +66,15 @@ public static class ZabSchedulingExtensions
         return services.AddSingleton(job).AddSingleton(all => ZabServiceCollectionExtensions.StoppedBeforeSession(
             all, client, new ScheduledService<T>(job, all, all.GetRequiredService<ILogger<ScheduledService<T>>>())));
     }
+
+    /// <summary>Adds a job whose failed runs are retried. Assemblies that were compiled for 0.15 call this.</summary>
+    /// <inheritdoc
+    ///     cref="AddScheduledService{T}(IServiceCollection, string, string, TimeZoneInfo, string, string, bool)"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static IServiceCollection AddScheduledService<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        this IServiceCollection services, string path, string schedule, TimeZoneInfo? timeZone, string? id,
+        string client)
+        where T : class, IScheduledService =>
+        services.AddScheduledService<T>(path, schedule, timeZone, id, client, retry: true);
 }

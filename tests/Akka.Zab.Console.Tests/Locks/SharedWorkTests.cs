@@ -47,4 +47,15 @@ public sealed class SharedWorkTests
         Assert.Equal(isSecret ? null : run, board.Work.Jobs.SingleOrDefault()?.Last);
         Assert.Equal(isSecret ? 1 : 0, board.Queues.Length);
     }
+
+    [Fact]
+    public void A_job_shows_its_next_attempt_or_its_earlier_failures()
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var run = new JobRun(now, RunState.Failed, "a", 1);
+
+        Assert.Null(new Job("/j", run, []).Retries(now));
+        Assert.Equal("after 2 failed attempts", new Job("/j", run with { Failures = 2 }, []).Retries(now));
+        Assert.StartsWith("retry at 00:05", new Job("/j", run with { RetryAt = now.AddMinutes(5) }, []).Retries(now));
+    }
 }

@@ -119,6 +119,59 @@ public sealed class JobPlannerTests
         }
     }
 
+    [Theory]
+    [InlineData("0 3 * * *", true, new[] { 5, 10, 20, 40, 80, 160, 320, 640 })]
+    [InlineData("* * * * *", true, new[] { 5, 10, 20 })]
+    [InlineData("*/5 * * * * *", true, new int[0])]
+    [InlineData("0 3 * * *", false, new int[0])]
+    public void A_failed_run_is_retried_with_growing_pauses_before_the_next(string schedule, bool retry, int[] pauses)
+    {
+        var (planner, now) = (CronSchedule.Parse(schedule, TimeZoneInfo.Utc, retry), Three);
+        var record = planner.Fail(new(Three, new(Three, RunState.Running, "a", 1), planner.NextRun(Done)), now);
+
+        foreach (var (failures, pause) in pauses.Index())
+        {
+            record = JobRecord.Parse(record.ToBytes())!;
+            Assert.Null(planner.Plan(record, now, now, "b", 2));
+            Assert.Equal(TimeSpan.FromSeconds(pause), planner.TimeToWait(record, now, now));
+            now = now.AddSeconds(pause);
+            record = planner.Plan(record, now, now, "b", 2)!;
+            Assert.Equal(new JobRun(Three, RunState.Running, "b", 2, failures + 2, 0, failures + 1), record.Last);
+            record = planner.Fail(record, now);
+        }
+
+        Assert.True(record.Last is { State: RunState.Failed, RetryAt: null });
+        Assert.Null(planner.Plan(record, now, now, "b", 2));
+    }
+
+    [Fact]
+    public void A_pending_retry_is_given_up_at_the_next_occurrence_or_by_a_worker_without_retries()
+    {
+        var (pending, final) = (Daily.Fail(Done, Three), Done.With(RunState.Failed));
+
+        Assert.Equal(final, Plan(pending, 24));
+        Assert.Equal(new JobRun(Three.AddDays(1), RunState.Running, "b", 2), Plan(final, 24)!.Last);
+        Assert.Equal(
+            final, CronSchedule.Parse("0 3 * * *", TimeZoneInfo.Utc, retry: false).Plan(pending, Three, Three, "b", 2));
+    }
+
+    [Fact]
+    public void A_crash_during_a_retry_keeps_the_count_of_failures() => Assert.Equal(
+        new JobRun(Three, RunState.Running, "b", 2, Attempt: 3, Crashes: 1, Failures: 1),
+        Plan(Plan(Daily.Fail(Done, Three), 1), 2)!.Last);
+
+    [Fact]
+    public void A_failure_that_an_earlier_release_has_recorded_stays_final()
+    {
+        var record = JobRecord.Parse("""
+            {"after":"2030-01-10T03:00:00+00:00","last":{"scheduledAt":"2030-01-10T03:00:00+00:00","state":"Failed",
+            "worker":"a","fencingToken":1,"attempt":1,"crashes":0},"next":"2030-01-11T03:00:00+00:00"}
+            """u8.ToArray());
+
+        Assert.Equal(Done.With(RunState.Failed), record);
+        Assert.Null(Plan(record, 1));
+    }
+
     private static JobRecord? Plan(JobRecord? record, int hours) =>
         Daily.Plan(record, Three.AddHours(hours), Three.AddHours(hours), "b", 2);
 

@@ -7,19 +7,26 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
     /// <summary>A run that kills its process must not do so to every worker forever.</summary>
     public const int MaxCrashes = 3;
 
+    /// <summary>How often a failed run is retried. The pauses double, and add up to 21 minutes.</summary>
+    public const int MaxRetries = 8;
+
+    private static readonly TimeSpan FirstRetryPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan ClockRecheck = TimeSpan.FromSeconds(5);
+
+    /// <summary>False if a failed run is final.</summary>
+    public bool Retries { get; init; } = true;
 
     /// <summary>The time of the next run, which may have passed.</summary>
     public DateTimeOffset NextRun(JobRecord record) => next(record.After);
 
     /// <summary>
-    /// Returns the time to wait for the next run. The ensemble's clock may be behind and corrected at any moment, so
-    /// the wait is shorter if the record or the worker's clock is ahead of it.
+    /// Returns the time to wait for the next run or retry. The ensemble's clock may be behind and corrected at any
+    /// moment, so the wait is shorter if the record or the worker's clock is ahead of it.
     /// </summary>
     public TimeSpan TimeToWait(JobRecord record, DateTimeOffset now, DateTimeOffset localNow)
     {
-        var due = NextRun(record);
+        var due = record.Last?.RetryAt ?? NextRun(record);
         var wait = due - (now > record.After ? now : record.After);
         // The worker's clock may be the wrong one, which must not cause a busy loop.
         var localWait = due - localNow > ClockRecheck ? due - localNow : ClockRecheck;
@@ -42,16 +49,35 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
         if (record.Last is { State: RunState.Running or RunState.Interrupted } last)
         {
             var crashes = last.Crashes + (last.State == RunState.Running ? 1 : 0);
-            var again = new JobRun(last.ScheduledAt, RunState.Running, worker, token, last.Attempt + 1, crashes);
-            return crashes < MaxCrashes ? record with { Last = again } : record.With(RunState.Abandoned);
+            return crashes < MaxCrashes ? Repeat(last with { Crashes = crashes }) : record.With(RunState.Abandoned);
         }
         // A record from a clock that was far ahead would suppress runs. One slow clock is no proof of that.
         if (record.After - now > MaxClockSkew && record.After - localNow > MaxClockSkew)
             return From(now, record.Last);
         if (HasOtherSchedule(record)) return From(TimeOfChange(record, start, now), record.Last);
+        if (record.Last is { RetryAt: { } retryAt } failed)
+        {
+            if (!MayRetry(record, retryAt > now ? retryAt : now)) return record.With(RunState.Failed);
+            return retryAt <= now || retryAt <= record.After
+                ? Repeat(failed with { Failures = failed.Failures + 1 })
+                : null;
+        }
         if (NextRun(record) > now) return record.Next is null ? From(record.After, record.Last) : null;
         var due = Latest(record.After, now);
         return From(due, due == record.Last?.ScheduledAt ? record.Last : new(due, RunState.Running, worker, token));
+
+        JobRecord Repeat(JobRun run) =>
+            (record with { Last = run with { Worker = worker, FencingToken = token, Attempt = run.Attempt + 1 } })
+            .With(RunState.Running);
+    }
+
+    /// <summary>Returns the record of a run that has just failed, with the time of its retry if it gets one.</summary>
+    public JobRecord Fail(JobRecord running, DateTimeOffset now)
+    {
+        var failures = running.Last!.Failures;
+        if (failures >= MaxRetries) return running.With(RunState.Failed);
+        var retryAt = now + (FirstRetryPause * Math.Pow(2, failures));
+        return running.With(RunState.Failed, MayRetry(running, retryAt) ? retryAt : null);
     }
 
     /// <summary>True if the record was written for another schedule. In one of 0.4, only the last run tells.</summary>
@@ -68,6 +94,8 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
             ? missed.AddTicks(-1)
             : change;
     }
+
+    private bool MayRetry(JobRecord record, DateTimeOffset time) => Retries && time < NextRun(record);
 
     private bool Occurs(DateTimeOffset time) => next(time.AddTicks(-1)) == time;
 

@@ -19,6 +19,11 @@ internal sealed class ScheduledJob(
     // The timestamp of this worker's creation, or of the last step that left its schedule in the record.
     private long _waitingSince = time.GetTimestamp();
 
+    private volatile JobRun? _current;
+
+    /// <summary>The job's last run while this worker leads; otherwise null. Any thread may read it.</summary>
+    public JobRun? Current => _current;
+
     /// <summary>True to follow this worker's clock instead of the ensemble's.</summary>
     public bool UsesLocalClock { get; init; }
 
@@ -56,11 +61,18 @@ internal sealed class ScheduledJob(
             },
         };
         var store = new JobStore(zab.Persistent, path, lead, retries);
-        while (lead.IsHeld)
+        try
         {
-            // A step is safe to repeat, because it starts from the stored record.
-            await session.RetryAsync(_ => StepAsync(store, lead, stop), retries, stop).ConfigureAwait(false);
-            retries.Reset();
+            while (lead.IsHeld)
+            {
+                // A step is safe to repeat, because it starts from the stored record.
+                await session.RetryAsync(_ => StepAsync(store, lead, stop), retries, stop).ConfigureAwait(false);
+                retries.Reset();
+            }
+        }
+        finally
+        {
+            _current = null;
         }
     }
 
@@ -78,6 +90,7 @@ internal sealed class ScheduledJob(
         var next = LacksOutcome(record)
             ? _unstored
             : planner.Plan(record, now, localNow, worker, lead.FencingToken, since);
+        _current = (next ?? record)?.Last;
         if (next is null)
         {
             _waitingSince = readAt;
@@ -94,6 +107,8 @@ internal sealed class ScheduledJob(
             return;
         }
         if (next.Last is { State: RunState.Abandoned } abandoned) Ended?.Invoke(abandoned, null);
+        // A retry that is given up ends its run for good.
+        if (next.Last?.State == RunState.Failed && record?.Last?.RetryAt is not null) Ended?.Invoke(next.Last, null);
         if (next.Last is not { State: RunState.Running } run) return;
         if (planner.NextRun(record!) is var first && first < run.ScheduledAt) Skipped?.Invoke(first, run.ScheduledAt);
         var attempt = AttemptAsync(run, lead, stop);
@@ -101,7 +116,9 @@ internal sealed class ScheduledJob(
         var watching = Task.WhenAll(
             RecordStopAsync(store, next, lead, attempt, stop), ReportOverdueAsync(run, attempt, untilNext, readAt));
         var (outcome, failure) = await attempt.ConfigureAwait(false);
-        _unstored = next.With(outcome);
+        _unstored = outcome == RunState.Failed
+            ? planner.Fail(next, now + time.GetElapsedTime(readAt))
+            : next.With(outcome);
         Ended?.Invoke(_unstored.Last!, failure);
         await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await store.TryWriteAsync(_unstored).ConfigureAwait(false);
