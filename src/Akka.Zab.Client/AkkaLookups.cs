@@ -113,6 +113,7 @@ internal static class AkkaLookups
     public static class Sharding
     {
         private const string Settings = "Akka.Cluster.Sharding.ClusterShardingSettings, Akka.Cluster.Sharding";
+        private const string Logic = "Akka.Cluster.Sharding.ShardCoordinator, Akka.Cluster.Sharding";
 
         public static readonly FieldInfo? RegionSettings =
             Type.GetType($"{Names.ShardRegion}, Akka.Cluster.Sharding")?.GetField("_settings", Private);
@@ -126,7 +127,7 @@ internal static class AkkaLookups
             Type.GetType($"{Names.DDataCoordinator}, Akka.Cluster.Sharding")?.GetField("_baseImpl", Private);
         public static readonly FieldInfo? PersistentLogic =
             Type.GetType($"{Names.PersistentCoordinator}, Akka.Cluster.Sharding")?.GetField("_baseImpl", Private);
-        public static readonly FieldInfo? Margin = DDataLogic?.FieldType.GetField("_removalMargin", Private);
+        public static readonly FieldInfo? Margin = Type.GetType(Logic)?.GetField("_removalMargin", Private);
     }
 
     public static class Persistence
