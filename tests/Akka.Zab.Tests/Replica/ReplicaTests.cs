@@ -196,6 +196,23 @@ public class ReplicaTests : ActorTest
         Assert.Equal(1, Status().Watches);
     }
 
+    /// <summary>CVE-2026-59739.</summary>
+    [Theory, InlineData(false), InlineData(true)]
+    public void Restored_watches_report_only_znodes_that_the_connection_may_read(bool mayRead)
+    {
+        Commit(Txn(0, 0, new CreateTxn("/a", [], Bobs, 0, 1)), Txn(0, 0, Create("/a/child")));
+        if (mayRead) _replica.Tell(new IdentitiesChanged(7, Bob));
+
+        Read(Id(7, 2), 0, new SetWatches(Epoch, ["/a", "/gone"], ["/a"], ["/a"]));
+
+        WatchEventType[] guarded =
+            [WatchEventType.NodeDataChanged, WatchEventType.NodeCreated, WatchEventType.NodeChildrenChanged];
+        var events = Results().Select(result => result.Content).OfType<WatchEvent>().ToLookup(one => one.Path);
+        Assert.Equal(mayRead ? guarded : [], events["/a"].Select(one => one.Type));
+        Assert.Single(events["/gone"]);
+        Assert.Equal(0, Status().Watches);
+    }
+
     [Fact]
     public void The_end_of_a_session_is_told_to_its_connections_after_their_events()
     {
