@@ -24,16 +24,18 @@ internal readonly record struct Counters(int Version, int AclVersion, int Sequen
     /// <param name="isWanted">Chooses the paths.</param>
     /// <param name="found">Receives the counters by path.</param>
     /// <param name="cancellationToken">Cancels the query.</param>
+    /// <param name="onDeleted">Receives each wanted znode in its last state, oldest first.</param>
     /// <returns>The first wanted znode whose counters its ACL hides; null for none.</returns>
     public static async Task<string?> ReadAsync(
         ZabClient client, HistoryQuery query, Func<string, bool> isWanted, Dictionary<string, Counters> found,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, Action<PastZnode>? onDeleted = null)
     {
         var deleted = HistoryStream.ReadAsync(client, query, cancellationToken).Only<PastZnode>();
         string? hidden = null;
         await foreach (var znode in deleted.ConfigureAwait(false))
         {
             if (!isWanted(znode.Path)) continue;
+            onDeleted?.Invoke(znode);
             if (znode.IsHidden) hidden ??= znode.Path;
             found[znode.Path] = found.GetValueOrDefault(znode.Path).Max(After(znode.Stat));
         }

@@ -31,6 +31,9 @@ internal sealed record UndoInput(HistoryPosition To, HistoryPosition Now, IReadO
     /// <summary>By path, the counters of the znodes that were deleted after <see cref="To"/>.</summary>
     public Dictionary<string, Counters> Deleted { get; } = [];
 
+    /// <summary>By path, the znode's state at its first and its last deletion after <see cref="To"/>.</summary>
+    public Dictionary<string, (PastZnode First, PastZnode Last)> LastStates { get; } = [];
+
     /// <summary>Znodes below which an ACL has hidden deletions after <see cref="To"/>.</summary>
     public List<string> HiddenDeletions { get; } = [];
 

@@ -32,6 +32,12 @@ public enum UndoActions
 /// <param name="Restored">The znode as it was; null if it did not exist.</param>
 public sealed record UndoStep(string Path, UndoActions Actions, PastZnode? Current, PastZnode? Restored)
 {
+    /// <summary>
+    /// The permissions that some client may gain, although the znode's latest ACL denied them. For a deleted znode,
+    /// that is its ACL at the deletion. Ask for consent before you apply a plan in which a step has any.
+    /// </summary>
+    public Permissions Grants { get; internal init; }
+
     internal Counters Counters { get; init; }
 }
 

@@ -65,7 +65,7 @@ internal sealed class DeletionQuery(QueryContext context, PathScope scope, bool 
         }
         var at = new HistoryPosition(header.Zxid, HistoryCodec.TimeOf(header.Time));
         var shown = HistoryAccess.Show(path, znode, at, Granted(path));
-        return withData ? shown : shown with { Data = null, Acl = [] };
+        return withData ? shown : shown with { Data = null };
 
         Permissions Granted(string one) => edit.TryGet(one, out var found)
             ? context.Access.Granted(found.Acl) & _lastAcls.Since(one, header.Zxid - 1)

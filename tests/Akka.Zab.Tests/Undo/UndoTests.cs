@@ -39,6 +39,23 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
     }
 
     [Fact]
+    public async Task The_rest_can_be_restored_beside_a_path_that_an_ephemeral_znode_has_taken()
+    {
+        await CreateAsync("", "/taken", "/taken/child", "/other");
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
+        await CreateAsync("");
+        await _zab.CreateAsync($"{_root}/taken", [], CreateMode.Ephemeral);
+        Assert.NotEmpty((await _zab.PlanUndoAsync(_root, then)).Conflicts);
+
+        var plan = await _zab.PlanUndoAsync(_root, then, new() { SkipsOccupied = true });
+        await _zab.ApplyUndoAsync(plan);
+
+        Assert.Equal([$"{_root}/taken", $"{_root}/taken/child"], plan.Skipped.Select(static note => note.Path));
+        Assert.NotNull(await _zab.ExistsAsync($"{_root}/other"));
+    }
+
+    [Fact]
     public async Task Containers_that_would_be_deleted_again_get_a_warning()
     {
         await _zab.CreatePathAsync($"{_root}/swept/lock", CreateMode.Container);

@@ -16,6 +16,7 @@ internal static class UndoPrint
             .Where(static total => total.Value > 0);
         return
         [
+            .. Grants(plan),
             .. plan.Steps.Select(step => Row(Verb(step), step.Path, Detail(step))),
             .. plan.Skipped.Select(note => Row("skip", note.Path, note.Message)),
             .. Warnings(plan),
@@ -25,6 +26,12 @@ internal static class UndoPrint
                     + $"{string.Join(", ", totals.Select(static total => $"{total.Key} {total.Value}"))}.",
         ];
     }
+
+    /// <summary>One line for each znode on which clients gain permissions.</summary>
+    public static IEnumerable<string> Grants(UndoPlan plan) =>
+        from step in plan.Steps
+        where step.Grants != Permissions.None
+        select Row("grant", step.Path, UndoGrants.Describe(step.Grants));
 
     public static IEnumerable<string> Warnings(UndoPlan plan) =>
         plan.Warnings.Select(static note => Row("warning", note.Path, note.Message));
@@ -49,6 +56,7 @@ internal static class UndoPrint
         {
             writer.WriteString("path", step.Path);
             ZnodePrint.Write(writer, "actions", HistoryPrint.Names(step.Actions));
+            writer.WriteString("grants", PermissionText.Format(step.Grants));
         });
         foreach (var (name, notes) in new[] { ("conflicts", plan.Conflicts), ("skipped", plan.Skipped), ("warnings", plan.Warnings) })
         {
