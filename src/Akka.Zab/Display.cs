@@ -25,8 +25,8 @@ internal static class Display
     public static string Since(DateTimeOffset then, DateTimeOffset now) =>
         Duration(TimeSpan.FromSeconds(Math.Floor((now - then).TotalSeconds)));
 
-    /// <summary><c>7·304,113</c>: transaction 304,113 of epoch 7.</summary>
-    public static string Zxid(long zxid) => string.Create(_english, $"{zxid >> 32}·{zxid & uint.MaxValue:N0}");
+    /// <summary><c>0x70004a3f1</c>, as in errors and on the command line.</summary>
+    public static string Zxid(long zxid) => $"0x{zxid:x}";
 
     public static string Number(double number) => number.ToString("N0", _english);
 

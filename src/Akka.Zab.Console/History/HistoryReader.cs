@@ -39,7 +39,7 @@ internal sealed class HistoryReader(Visitor visitor, Live live) : IDisposable
         }
         catch (Exception e) when (e is ZabException or TimeoutException or OperationCanceledException or ArgumentException)
         {
-            outcome = new(default, ZxidText.InConsoleForm(Explain(e, live.State is { HasNoQuorum: true })));
+            outcome = new(default, Explain(e, live.State is { HasNoQuorum: true }));
         }
         // Checked on the page's thread, so that a superseded result is never shown.
         cancellationToken.ThrowIfCancellationRequested();

@@ -1,6 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Restoring;
-using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.History;
 
@@ -18,8 +16,14 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     /// <summary>The first znodes that it overwrites.</summary>
     public IReadOnlyList<Overwrite> Overwrites { get; private init; } = [];
 
+    /// <summary>The number of znodes that it overwrites besides <see cref="Overwrites"/>.</summary>
+    public int MoreOverwrites { get; private init; }
+
     /// <summary>The number of znodes that it leaves as they are, because they were created again.</summary>
     public int Recreated { get; private init; }
+
+    /// <summary>The number of paths that ephemeral znodes have taken, if nothing else prevents the undo.</summary>
+    public int Occupied { get; private init; }
 
     /// <summary>What the user must accept before it is applied; null if it only reverses the change.</summary>
     public string? Consent { get; private init; }
@@ -29,7 +33,7 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
 
     /// <summary>The heading of the effects.</summary>
     public string Title => IsPossible ? "Undo would do this"
-        : Recreated > 0 ? "Tick the box above to undo this"
+        : Recreated + Occupied > 0 ? "Tick the box above to undo this"
         : "This cannot be undone here";
 
     /// <summary>Describes the plan of an undo.</summary>
@@ -40,10 +44,18 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         // A note that follows the steps would seem to be about the last of them.
         IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) => First(
             all,
-            note => (note.Path == path && plan.Steps is [] ? "" : $"{note.Path}: ")
-                + ZxidText.InConsoleForm(note.Message),
+            note => (note.Path == path && plan.Steps is [] ? "" : $"{note.Path}: ") + note.Message,
             rest);
-        if (plan.Conflicts.Count > 0) return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")]);
+        if (plan.Conflicts.Count > 0)
+        {
+            // Nothing can be restored at or below the path of an ephemeral znode.
+            var isRestFree = plan.Conflicts.All(
+                note => note.Reason == UndoReason.Ephemeral && !ZnodePath.IsWithin(path, note.Path));
+            return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")])
+            {
+                Occupied = isRestFree ? plan.Conflicts.Count : 0,
+            };
+        }
         string[] recreated =
             [.. from note in plan.Warnings where note.Reason == UndoReason.CreatedSince select note.Path];
         if (plan.TransactionCount == 0)
@@ -56,19 +68,22 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         }
 
         var discards = plan.Steps.Any(step => DiscardsWrites(step, target));
-        string[] opened = [.. plan.Steps.Where(AddsReaders).Select(static step => step.Path)];
-        var discloses = opened.Length > 0 || plan.Warnings.Any(static note => note.Reason == UndoReason.Changed);
+        var grants = plan.Steps.Where(static step => step.Grants != Permissions.None).ToList();
+        var discloses = plan.Warnings.Any(static note => note.Reason == UndoReason.Changed);
         var aclCount = plan.Steps.Count(ReplacesAcl);
 
         // Only the first steps are listed, so they must be the dangerous ones.
-        UndoStep[] steps = [.. plan.Steps.OrderByDescending(AddsReaders).ThenByDescending(ReplacesAcl)];
+        UndoStep[] steps = [.. plan.Steps.OrderByDescending(RiskOf)];
         return new UndoPreview(
             true,
             [
+                .. from step in grants
+                   group step.Path by step.Grants into same
+                   orderby same.Key.HasFlag(Permissions.Read) descending
+                   select UndoGrants.Describe(same.Key, $" on {Names([.. same])}"),
                 .. Scope(target, plan, discards),
                 .. First(steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
                 .. aclCount > MaxListed ? [$"Replaces the permissions of {aclCount} znodes."] : (string[])[],
-                .. opened is [] ? [] : (string[])[$"More clients can then read {Names(opened)}."],
                 .. notes(plan.Skipped, "left out"),
                 .. notes(plan.Warnings, "with warnings"),
                 "Notifies the clients that watch it.",
@@ -79,12 +94,15 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
             plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)))
         {
             Overwrites = [.. steps.Where(IsOverwrite).Take(MaxListed).Select(OverwriteOf)],
+            MoreOverwrites = Math.Max(0, steps.Count(IsOverwrite) - MaxListed),
             Recreated = recreated.Length,
-            Consent = (discards, discloses) switch
+            Consent = (discards, grants.Count > 0, discloses) switch
             {
-                (true, true) => "Discard the later writes, and let more clients read the data",
-                (true, false) => "Discard the later writes",
-                (false, true) => "Let more clients read the data",
+                (true, true, _) => "Discard the later writes, and grant these permissions",
+                (true, _, true) => "Discard the later writes, and let more clients read the data",
+                (true, _, _) => "Discard the later writes",
+                (_, true, _) => "Grant these permissions",
+                (_, _, true) => "Let more clients read the data",
                 _ => null,
             },
             Report = ReportOf(target, plan, recreated),
@@ -116,15 +134,21 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     /// <summary>True if a step replaces data or an ACL that was written after the undone change.</summary>
     private static bool DiscardsWrites(UndoStep step, UndoTarget target)
     {
-        if (step.Current is not { Stat: var now } || target.Undone is not { } undone
+        if (step.Current is not { Stat: var now } current || target.Undone is not { } undone
             || !ZnodePath.IsWithin(step.Path, target.Path))
         {
             return false;
         }
 
+        // A restore writes the result of the change again, which is no later content.
+        var result = step.Path == target.Path ? target.Result : null;
+        var hasSameData = result is not null && result.Data.AsSpan().SequenceEqual(current.Data);
+        var hasSameAcl = result is { IsAclRedacted: false } && result.Acl.SequenceEqual(current.Acl);
+
         // An ACL has no zxid, but its version shows whether the undone change was the only one.
-        return ((step.Actions & (UndoActions.SetData | UndoActions.Delete)) != 0 && now.ModifiedZxid > undone)
-            || (step.Actions.HasFlag(UndoActions.SetAcl)
+        return ((step.Actions & (UndoActions.SetData | UndoActions.Delete)) != 0 && !hasSameData
+                && now.ModifiedZxid > undone)
+            || (step.Actions.HasFlag(UndoActions.SetAcl) && !hasSameAcl
                 && (now.CreatedZxid > undone || now.AclVersion != step.Restored!.Stat.AclVersion + 1));
     }
 
@@ -132,8 +156,8 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
         && (step.Actions.HasFlag(UndoActions.SetAcl)
             || (step.Actions.HasFlag(UndoActions.Create) && !now.Acl.SequenceEqual(then.Acl)));
 
-    private static bool AddsReaders(UndoStep step) =>
-        ReplacesAcl(step) && ZnodeOperations.AddsReaders(step.Current!, step.Restored!);
+    private static (bool, bool, bool) RiskOf(UndoStep step) =>
+        (step.Grants.HasFlag(Permissions.Read), step.Grants != Permissions.None, ReplacesAcl(step));
 
     private static bool IsOverwrite(UndoStep step) =>
         step is { Current: not null, Restored: not null, Actions: not UndoActions.AdvanceCounter };

@@ -13,6 +13,9 @@ internal sealed record UndoTarget(string Path, long Zxid, UndoOptions Options, s
     /// <summary>The transaction that is undone; null in a comparison.</summary>
     public long? Undone { get; init; }
 
+    /// <summary>The znode just after <see cref="Undone"/>; null if it did not exist, or in a comparison.</summary>
+    public PastZnode? Result { get; init; }
+
     /// <summary>The undo of a row of a comparison.</summary>
     public static UndoTarget At(ChangeRow row, Moment then, DateTimeOffset now) =>
         new(row.Path, then.Position.Zxid, row.Undo, $"at {then.Label(now)} UTC");
@@ -33,8 +36,11 @@ internal sealed record UndoTarget(string Path, long Zxid, UndoOptions Options, s
         Undone = deletion.Last.Zxid,
     };
 
-    /// <summary>The same undo, which also overwrites the znodes that were created again.</summary>
-    public UndoTarget Overwriting() => this with { Options = Options with { OverwritesRecreated = true } };
+    /// <summary>The same undo with the user's choices.</summary>
+    public UndoTarget With(bool overwritesRecreated, bool skipsOccupied) => this with
+    {
+        Options = Options with { OverwritesRecreated = overwritesRecreated, SkipsOccupied = skipsOccupied },
+    };
 
     public async Task<UndoPlan> PlanAsync(ZabClient zab, CancellationToken cancellationToken)
     {

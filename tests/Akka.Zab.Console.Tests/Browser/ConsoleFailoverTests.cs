@@ -26,6 +26,7 @@ public sealed class ConsoleFailoverTests : IAsyncLifetime
         var follower = (leader % 3) + 1;
 
         var beforeGap = await TreeAndHistoryFollowAFailoverAsync(follower, leader);
+        await TheDialogsAndAPhoneShowTheOutageAsync(follower, down: leader);
         await AGapIsNamedAsync(leader, through: follower, beforeGap);
         await OnlyARunningVoterIsAddedAsync(leader);
     }
@@ -59,6 +60,31 @@ public sealed class ConsoleFailoverTests : IAsyncLifetime
         return first.Stat.CreatedZxid;
     }
 
+    private async Task TheDialogsAndAPhoneShowTheOutageAsync(int up, int down)
+    {
+        var page = await _browser.OpenAsync(
+            AddressOf(up), new() { HttpCredentials = new() { Username = "super", Password = "secret" } });
+        await page.SetViewportSizeAsync(320, 640);
+        await Expect(page.Locator(".health")).ToContainTextAsync("2 of 3 servers up");
+        foreach (var button in await page.Locator(".bar > button").AllAsync())
+        {
+            await Expect(button).ToHaveCSSAsync("width", "32px");
+            await Expect(button).ToBeInViewportAsync(new() { Ratio = 1 });
+        }
+
+        await page.SetViewportSizeAsync(1280, 800);
+        await page.GotoAsync($"{AddressOf(up)}login");
+        await page.OpenLiveAsync(AddressOf(up));
+        await page.GetByText("Add a server…").ClickAsync();
+        await Expect(page.Locator("dialog")).ToContainTextAsync($"Server {down} is down, so no other may fail.");
+        await page.Keyboard.PressAsync("Escape");
+        await page.ButtonNamed($"Remove server {up}").ClickAsync();
+        await Expect(page.Locator("dialog")).ToContainTextAsync("cannot be removed now");
+        await Expect(page.Locator("dialog .risk, #typed")).ToHaveCountAsync(0);
+        await page.ExpectDialogContrastAsync();
+        await page.CloseAsync();
+    }
+
     private async Task AGapIsNamedAsync(int stopped, int through, long beforeGap)
     {
         // A leader sends a snapshot instead of more than 64 MiB of writes.
@@ -83,7 +109,7 @@ public sealed class ConsoleFailoverTests : IAsyncLifetime
         await Expect(page.Locator("#value pre")).ToHaveTextAsync("one");
         await page.OpenLiveAsync($"{AddressOf(stopped)}tree?at=/port&then=0x{inGap:x}");
         await Expect(page.Locator("#past")).ToContainTextAsync("history has a gap from");
-        await Expect(page.Locator("#past")).Not.ToContainTextAsync("0x");
+        await Expect(page.Locator("#past")).Not.ToContainTextAsync("·");
         await page.CloseAsync();
     }
 

@@ -27,6 +27,10 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
         await The_delete_dialog_warns_if_there_is_no_way_back();
         await Compare_and_undo_selects_the_znode_itself();
         await Enter_narrows_only_to_a_znode();
+        await A_deleted_secret_returns_to_its_open_ACL_only_with_consent();
+        await A_read_only_znode_becomes_writable_only_with_consent();
+        await The_rest_is_restored_beside_an_ephemeral_znode();
+        await Overwritten_znodes_that_are_not_shown_are_counted();
     }
 
     private async Task A_tightened_ACL_stays()
@@ -48,7 +52,7 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
             .FirstAsync(static change => change.Operation == HistoryOperation.SetAcl);
         await OpenChangeAsync(tightened.Zxid, "/tight", HistoryOperation.SetAcl);
         await page.ButtonNamed("Undo…").ClickAsync();
-        await Expect(Dialog).ToContainTextAsync("More clients can then read /tight.");
+        await Expect(Dialog).ToContainTextAsync("More clients may get READ, WRITE, CREATE, DELETE and ADMIN");
         await Expect(page.ButtonNamed("Undo the change")).ToBeDisabledAsync();
         await page.Keyboard.PressAsync("Escape");
     }
@@ -86,7 +90,7 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
         foreach (var path in (string[])["/svc", "/svc/limits"]) await zab.CreateAsync(path, Bytes("new"));
 
         await OpenChangeAsync(deleted, "/svc", HistoryOperation.Delete);
-        await Expect(Preview).ToContainTextAsync(new Regex(@"created again by zxid \d+·\d+, and stays"));
+        await Expect(Preview).ToContainTextAsync(new Regex(@"created again by zxid 0x[0-9a-f]+, and stays"));
         await page.ButtonNamed("Undo…").ClickAsync();
         await ConfirmAsync("Left out: /svc and /svc/limits.");
         Assert.Equal(["new", "second"], [await ReadAsync("/svc/limits"), await ReadAsync("/svc/port")]);
@@ -103,7 +107,8 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
         // The change is older than the restored znode.
         await OpenChangeAsync(written, "/svc/port");
         await page.ButtonNamed("Undo…").ClickAsync();
-        await Dialog.GetByLabel("Discard the later writes").CheckAsync();
+        await Expect(Dialog).ToContainTextAsync("Returns the data");
+        await Expect(Dialog).Not.ToContainTextAsync("Also reverts");
         await ConfirmAsync("Restored the data of /svc/port");
         Assert.Equal("first", await ReadAsync("/svc/port"));
     }
@@ -162,6 +167,71 @@ internal sealed class UndoPageChecks(IPage page, Uri address, ZabClient zab)
             await Expect(page).ToHaveURLAsync($"{address}history?find=%2Ffie");
             await Expect(Paths).ToHaveTextAsync(Enumerable.Repeat("/fields", 4));
         }
+    }
+
+    private async Task A_deleted_secret_returns_to_its_open_ACL_only_with_consent()
+    {
+        await zab.CreateAsync("/p", null);
+        var point = (await zab.CreateAsync("/p/db", Bytes("secret"))).Stat.CreatedZxid;
+        await zab.SetAclAsync("/p/db", [new(Permissions.All, "ip", "127.0.0.1")]);
+        await zab.DeleteAsync("/p", recursive: true);
+
+        await page.OpenLiveAsync($"{address}history?since=0x{point:x}&path=/p");
+        await ExpectConsentAsync("READ, WRITE, CREATE, DELETE and ADMIN on /p/db");
+        await ConfirmAsync("Restored /p");
+    }
+
+    private async Task A_read_only_znode_becomes_writable_only_with_consent()
+    {
+        var point = (await zab.CreateAsync("/frozen", Bytes("old"))).Stat.CreatedZxid;
+        await SetAsync("/frozen", "new");
+        await zab.SetAclAsync("/frozen", [.. Acl.ReadOnly, new(Permissions.All, "ip", "127.0.0.1")]);
+
+        await page.OpenLiveAsync($"{address}history?since=0x{point:x}&path=/frozen");
+        await ExpectConsentAsync("get WRITE, CREATE, DELETE and ADMIN on /frozen");
+        await ConfirmAsync("Restored /frozen");
+    }
+
+    private async Task The_rest_is_restored_beside_an_ephemeral_znode()
+    {
+        foreach (var path in (string[])["/pool", "/pool/taken", "/pool/free"]) await zab.CreateAsync(path, null);
+        await zab.DeleteAsync("/pool", recursive: true);
+        var deleted = (await zab.ReadHistoryAsync("/pool").FirstAsync()).Zxid;
+        await zab.CreateAsync("/pool", null);
+        await zab.CreateAsync("/pool/taken", null, CreateMode.Ephemeral);
+
+        await OpenChangeAsync(deleted, "/pool", HistoryOperation.Delete);
+        await Expect(Preview).ToContainTextAsync("Tick the box above to undo this");
+        await page.GetByLabel("Restore the rest, without 1 path").CheckAsync();
+        await Expect(Preview).ToContainTextAsync("Creates /pool/free again");
+        await page.ButtonNamed("Undo…").ClickAsync();
+        await ConfirmAsync("Left out: /pool/taken.");
+
+        Assert.NotNull(await zab.ExistsAsync("/pool/free"));
+    }
+
+    private async Task Overwritten_znodes_that_are_not_shown_are_counted()
+    {
+        string[] paths = ["/many", .. Enumerable.Range(0, 13).Select(static n => $"/many/{n}")];
+        foreach (var path in paths) await zab.CreateAsync(path, Bytes("first"));
+        await zab.DeleteAsync("/many", recursive: true);
+        var deleted = (await zab.ReadHistoryAsync("/many").FirstAsync()).Zxid;
+        foreach (var path in paths) await zab.CreateAsync(path, Bytes("new"));
+
+        await OpenChangeAsync(deleted, "/many", HistoryOperation.Delete);
+        await page.GetByLabel("overwrite 14 znodes").CheckAsync();
+        await Expect(page.Locator("#diff .overwrite")).ToHaveCountAsync(5);
+        await page.ButtonNamed("Undo…").ClickAsync();
+        await Expect(Dialog).ToContainTextAsync("9 more znodes are overwritten too");
+        await page.Keyboard.PressAsync("Escape");
+    }
+
+    private async Task ExpectConsentAsync(string grant)
+    {
+        await Expect(Preview.Locator("li").First).ToContainTextAsync(grant);
+        await page.ButtonNamed("Undo…").ClickAsync();
+        await Expect(page.ButtonNamed("Undo the change")).ToBeDisabledAsync();
+        await Dialog.GetByLabel("Grant these permissions").CheckAsync();
     }
 
     private Task OpenChangeAsync(long zxid, string path, HistoryOperation operation = HistoryOperation.SetData) =>

@@ -13,9 +13,8 @@ public sealed class WordingTests
         Assert.StartsWith(report, Failure.Report(new("Why.", error), "Server 3", "removed"));
 
     [Fact]
-    public void Only_the_zxids_of_a_message_take_the_form_of_the_console() => Assert.Equal(
-        "/0x1f of session 0x2a was set by zxid 2·45 (zxid 1·4,096).",
-        ZxidText.InConsoleForm("/0x1f of session 0x2a was set by zxid 0x20000002d (zxid 0x100001000)."));
+    public void A_zxid_is_shown_as_the_commands_and_errors_show_it() =>
+        Assert.Equal("0x10000006e", Display.Zxid((1L << 32) + 110));
 
     [Theory]
     [InlineData("a b", true)]

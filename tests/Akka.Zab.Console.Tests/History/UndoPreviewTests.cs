@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Pages.History;
 
@@ -70,6 +71,17 @@ public class UndoPreviewTests
         Assert.StartsWith("Restored the data of /a as it was", preview.Report);
     }
 
+    [Theory, InlineData("new", null), InlineData("other", "Discard the later writes")]
+    public void A_write_that_only_restored_the_result_of_the_change_is_not_a_later_one(string result, string? consent)
+    {
+        var now = new PastZnode("/a", default) { Data = "new"u8.ToArray(), Stat = new() { ModifiedZxid = 9 } };
+        var target = Change(ZnodeDifferences.Data) with { Result = now with { Data = Encoding.UTF8.GetBytes(result) } };
+
+        var preview = UndoPreview.Of(target, Plan(new("/a", UndoActions.SetData, now, now with { Data = [] })));
+
+        Assert.Equal(consent, preview.Consent);
+    }
+
     [Theory]
     [InlineData(1, null)]
     [InlineData(2, "Discard the later writes")]
@@ -92,22 +104,29 @@ public class UndoPreviewTests
         var steps = Enumerable.Range(0, 20).Select(n => new UndoStep(
             $"/a/{n}", n < 13 ? UndoActions.SetData : UndoActions.SetData | UndoActions.SetAcl,
             new PastZnode($"/a/{n}", default) { Data = [1], Acl = n < 13 ? Acl.Open : n < 19 ? Acl.ReadOnly : closed },
-            new PastZnode($"/a/{n}", default) { Data = [2], Acl = Acl.Open }));
+            new PastZnode($"/a/{n}", default) { Data = [2], Acl = Acl.Open })
+        {
+            Grants = n < 13 ? Permissions.None : n < 19 ? Permissions.Write : Permissions.Read | Permissions.Write,
+        });
 
         var preview = UndoPreview.Of(Target("/a"), new UndoPlan { Steps = [.. steps], Transactions = [new Multi([])] });
 
-        Assert.Equal("Let more clients read the data", preview.Consent);
+        Assert.Equal("Grant these permissions", preview.Consent);
         Assert.Equal(["/a/19", "/a/13"], preview.Overwrites.Take(2).Select(static znode => znode.Path));
         Assert.Contains("Replaces the permissions of 7 znodes.", preview.Effects);
-        Assert.Contains("More clients can then read /a/19.", preview.Effects);
+        Assert.StartsWith("More clients may get READ and WRITE on /a/19 than", preview.Effects[0]);
+        Assert.StartsWith("More clients may get WRITE on /a/13, /a/14 and 4 more znodes than", preview.Effects[1]);
     }
 
     [Theory, InlineData(true, false), InlineData(false, true)]
     public void A_masked_digest_in_either_ACL_needs_consent(bool isMaskedNow, bool wasMasked)
     {
-        var step = new UndoStep("/a", UndoActions.SetAcl, Znode(isMaskedNow), Znode(wasMasked));
+        var step = new UndoStep(
+            "/a", UndoActions.SetAcl, Znode(isMaskedNow) with { Stat = new() { AclVersion = 1 } }, Znode(wasMasked));
 
-        Assert.Equal("Let more clients read the data", UndoPreview.Of(Target("/a"), Plan(step)).Consent);
+        var plan = Plan(step with { Grants = UndoGrants.Of(step, default) });
+
+        Assert.Equal("Grant these permissions", UndoPreview.Of(Target("/a"), plan).Consent);
 
         static PastZnode Znode(bool isMasked) => new("/a", default)
         {
