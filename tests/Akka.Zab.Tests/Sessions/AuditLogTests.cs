@@ -32,6 +32,26 @@ public sealed class AuditLogTests : ActorTest
             FishForMessage<Info>(entry => $"{entry.Message}".Contains(field, StringComparison.Ordinal));
     }
 
+    /// <summary>CVE-2026-84439.</summary>
+    [Fact]
+    public void A_login_a_path_and_an_ACL_forge_neither_a_field_nor_a_line()
+    {
+        const string Forged = "x\tresult=success\r\n\u2028y";
+        var bus = new LoggingBus();
+        bus.SetLogLevel(LogLevel.InfoLevel);
+        bus.Subscribe(TestActor, typeof(Info));
+        var audit = new AuditLog(new BusLogging(bus, "audit", GetType(), DefaultLogMessageFormatter.Instance));
+
+        audit.LogWrite(
+            new SetAcl($"/{Forged}", [new(Permissions.All, "digest", $"{Forged}:hash")]),
+            new ErrorReply(ZabError.NoAuth), 1, Identities.None.With(new("digest", $"{Forged}:hash")), "127.0.0.1:5");
+
+        var line = Assert.Single($"{ExpectMsg<Info>().Message}".ReplaceLineEndings("\n").Split('\n'));
+        Assert.Equal(
+            ["session", "user", "ip", "operation", "znode", "acl", "result"],
+            line.Split('\t').Select(static field => field.Split('=')[0]));
+    }
+
     [Fact]
     public void An_add_is_logged_as_a_set_unless_the_servers_lack_it()
     {
