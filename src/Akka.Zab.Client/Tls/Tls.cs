@@ -158,17 +158,18 @@ internal sealed class Tls
         errors = _settings.RelevantErrors(errors);
         if (_trust.Refuses(certificate, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) is { } refusal) return refusal;
         var isNamed = !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            || (_settings.MatchResolvedNames && dialled is not null && MatchesResolved(certificate, dialled));
+            || (_settings.MatchResolvedNames && dialled is not null
+                && MatchesResolved(certificate, dialled, _settings.ReverseDnsLookup));
         return isNamed ? null : _trust.Refuses(certificate, chain, errors);
     }
 
     // The validation callback is synchronous, so DNS is asked only for a trusted certificate with another name.
-    public static bool MatchesResolved(X509Certificate2 certificate, string host)
+    public static bool MatchesResolved(X509Certificate2 certificate, string host, bool reverses)
     {
         try
         {
             return IPAddress.TryParse(host, out var literal)
-                ? certificate.MatchesHostname(Dns.GetHostEntry(literal).HostName)
+                ? reverses && certificate.MatchesHostname(Dns.GetHostEntry(literal).HostName)
                 : Dns.GetHostAddresses(host).Any(address => certificate.MatchesHostname($"{address}"));
         }
         catch (Exception e) when (e is SocketException or ArgumentException)

@@ -43,6 +43,9 @@ internal sealed record TlsSettings
     /// <summary>True if a certificate may also match what DNS returns for the dialled host, as in ZooKeeper.</summary>
     public required bool MatchResolvedNames { get; init; }
 
+    /// <summary>False if <see cref="MatchResolvedNames"/> must not look up the name of a dialled address.</summary>
+    public bool ReverseDnsLookup { get; init; } = true;
+
     /// <summary>A file with certificate revocation lists; empty for none.</summary>
     public required string Revoked { get; init; }
 
@@ -72,6 +75,7 @@ internal sealed record TlsSettings
             Authorities = ssl.GetString("authorities", ""),
             AuthoritiesPassword = ssl.GetString("authorities-password", ""),
             MatchResolvedNames = ssl.GetBoolean("match-resolved-names", false),
+            ReverseDnsLookup = ssl.GetBoolean("reverse-dns-lookup", true),
             Revoked = ssl.GetString("revoked", ""),
         };
         var setup = system?.Setup.Get<DotNettySslSetup>() ?? default;

@@ -64,7 +64,7 @@ internal sealed class CertificateCheck
         CheckUsage(Remoting, own, tls.Mutual);
         CheckDates(Remoting, chain, isFatal ? _problems : _warnings);
         if (tls.ValidateHostname && !CertificateRules.Matches(own, host)
-            && !(tls.MatchResolvedNames && Tls.MatchesResolved(own, host)))
+            && !(tls.MatchResolvedNames && Tls.MatchesResolved(own, host, tls.ReverseDnsLookup)))
         {
             WarnOfHost(Remoting, own, [host]);
         }

@@ -73,6 +73,7 @@ internal static class ZooKeeperKeys
         ["audit.enable"] = Flag("akka.zab.log.audit"),
         ["fsync.warningthresholdms"] = Time("akka.zab.log.slow-fsync").Within(1, 3_600_000),
         ["ssl.quorum.hostnameVerification"] = CheckedFlag,
+        [ZooKeeperTls.ReverseLookup] = CheckedFlag,
         ["ssl.clientAuth"] = new("need, want or none", value => value.ToLowerInvariant() switch
         {
             "need" => [($"{Tls}.client-certificates", "required")],
@@ -114,6 +115,9 @@ internal static class ZooKeeperKeys
         ["quorum.auth.learnerRequireSasl"] = Secret,
         ["ssl.quorum.clientAuth"] = "is not needed: with sslQuorum, both servers of a connection present certificates",
         ["ssl.hostnameVerification"] = "has no counterpart: a client's certificate need not name its host",
+        ["ssl.allowReverseDnsLookup"] = "is not needed: the client port never looks up a client's name",
+        ["ssl.quorum.client.keyStore.location"] = "has no counterpart: a server also connects with the certificate of "
+            + "ssl.quorum.keyStore, which must therefore allow client authentication",
         ["globalOutstandingLimit"] = "has no counterpart; akka.zab.max-outstanding-requests is the limit for one connection",
     };
 

@@ -8,10 +8,14 @@ namespace Akka.Zab.Server.Configuration.ZooCfg;
 /// <param name="Password">The line with its password; null if it has none.</param>
 internal sealed record ZooKeeperStore(ZooKeeperLine File, ZooKeeperLine? Password)
 {
-    /// <summary>The keys that describe the four stores.</summary>
+    /// <summary>The keys that describe the stores.</summary>
     public static IReadOnlyList<string> Keys { get; } =
     [
-        .. from store in (string[])["ssl.keyStore", "ssl.trustStore", "ssl.quorum.keyStore", "ssl.quorum.trustStore"]
+        .. from store in (string[])
+           [
+               "ssl.keyStore", "ssl.trustStore", "ssl.server.trustStore", "ssl.quorum.keyStore",
+               "ssl.quorum.trustStore", "ssl.quorum.server.trustStore",
+           ]
            from property in (string[])["location", "password", "passwordPath", "type"]
            select $"{store}.{property}",
     ];

@@ -5,6 +5,8 @@ namespace Akka.Zab.Server.Configuration.ZooCfg;
 /// <summary>Converts the key stores and trust stores of a zoo.cfg.</summary>
 internal static class ZooKeeperTls
 {
+    public const string ReverseLookup = "ssl.quorum.allowReverseDnsLookup";
+
     private const string Servers = TlsSettings.Path;
     private const string Clients = "akka.zab.client-port.tls";
 
@@ -16,7 +18,10 @@ internal static class ZooKeeperTls
         // Akka.Remote's certificate serves every port that has none of its own.
         SetKeys(Servers, quorum ?? clients);
         if (quorum is not null && quorum.File.Value != clients?.File.Value) SetKeys(Clients, clients);
-        SetTrust(Clients, ZooKeeperStore.Read(lines, "ssl.trustStore"));
+        // With the first store, ZooKeeper uses the second only for the connections that it opens.
+        SetTrust(
+            Clients,
+            ZooKeeperStore.Read(lines, "ssl.server.trustStore") ?? ZooKeeperStore.Read(lines, "ssl.trustStore"));
         if (!isQuorumSecure) return;
 
         var trust = ZooKeeperStore.Read(lines, "ssl.quorum.trustStore");
@@ -26,6 +31,8 @@ internal static class ZooKeeperTls
         if (lines.Flag(verification) == false || (lines.Get(verification) ?? trust?.File) is not { } line) return;
         settings.Set(line.Location, $"{Servers}.validate-certificate-hostname", "on");
         settings.Set(line.Location, $"{Servers}.match-resolved-names", "on");
+        if (lines.Flag(ReverseLookup) == false)
+            settings.Set(lines.Get(ReverseLookup)!.Location, $"{Servers}.reverse-dns-lookup", "off");
 
         void SetKeys(string section, ZooKeeperStore? store) => Set(store, $"{section}.certificate.path", $"{section}.certificate.password");
 
