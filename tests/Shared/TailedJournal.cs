@@ -71,7 +71,7 @@ internal sealed class TailedJournal : IDisposable
             return;
         Tail.DeleteBefore(Id, last);
         Tail.MarkDeleted(Id, last);
-        while (Tail.TryDeleteFile())
+        while (Tail.TryDeleteFile() || Tail.TryShrink())
             continue;
     }
 

@@ -99,10 +99,20 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
     }
 
-    private IJournalStore StoreOf(string id) => id == tailOwner ? tail ??= new JournalTail(File, id) : File;
+    private IJournalStore StoreOf(string id) =>
+        id == tailOwner ? tail ??= new JournalTail(File, id, watch: TailWatch.Of(system)) : File;
 
     private void EmptyTail()
     {
+        if (tail?.Watch.FindLoss() is { } loss)
+        {
+            log.Warn(
+                "stop",
+                $"{loss} The next start finds the journal damaged. A server of an ensemble then catches up from the "
+                + "others, and a single server needs zab restore.");
+            return;
+        }
+
         var began = TimeProvider.System.GetTimestamp();
         try
         {
@@ -111,11 +121,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         catch (Exception e) when (e is IOException or SqliteException or InvalidDataException or TimeoutException
             or UnauthorizedAccessException or LostRowsException)
         {
-            log.Warn(
-                "stop",
-                $"The tail of {DataSource} stays in its own files: {e.Message.TrimEnd('.')}. The next start reads "
-                + "them. Before an earlier release or another program opens the folder, start and stop this server "
-                + "again.");
+            log.Warn("stop", JournalTail.LeftBehind(DataSource, e.Message.TrimEnd('.')));
         }
     }
 
@@ -313,7 +319,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
 
         if (last > 0)
             store.MarkDeleted(id, last);
-        while (store == tail && tail.TryDeleteFile())
+        while (store == tail && (tail.TryDeleteFile() || tail.TryShrink()))
             yield return NextStep.Instance;
         delete.PersistentActor.Tell(new DeleteMessagesSuccess(delete.ToSequenceNr), Self);
     }

@@ -73,6 +73,21 @@ public sealed class MaintenanceTests : IDisposable
         await SucceedsAsync("export", "/saved", "--from", Backup, "-o", $"{Backup}.json");
     }
 
+    [Fact]
+    public async Task A_deleted_file_of_the_tail_is_a_finding_and_a_single_server_refuses_writes()
+    {
+        var data = Path.Combine(_files.Folder, "data");
+        await using var server = await AdminServer.StartAsync($"akka.zab.data-dir = \"{data}\"");
+        await using var client = await ZabClient.ConnectAsync(server.Clients);
+        await client.CreateAsync("/saved", []);
+
+        File.Delete(TailedJournal.FilesIn(data).Single());
+
+        var refusal = await Assert.ThrowsAnyAsync<ZabException>(() => client.CreateAsync("/lost", []));
+        Assert.Equal(ZabError.SystemError, refusal.Error);
+        await UntilAsync(ServerCondition.DataDeleted, "status", "--servers", server.Clients);
+    }
+
     [ToolFact("/usr/bin/unshare")]
     public async Task A_journal_from_a_container_image_does_not_count_as_replaced()
     {

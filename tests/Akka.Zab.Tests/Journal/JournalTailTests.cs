@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
@@ -88,6 +89,69 @@ public sealed class JournalTailTests : IDisposable
 
         Assert.Equal(["journal.db-rows-0000000000000000004", "journal.db-rows-0000000000000000005"], NamesIn(journal));
         Assert.Equal(["3|1|0", "4|0|28"], Ask(journal, "sequence_number || '|' || deleted || '|' || length(message)"));
+    }
+
+    [Fact]
+    public void The_table_returns_the_space_of_deleted_rows_in_steps_while_it_keeps_others()
+    {
+        using var journal = WithMovedMebibytes(12);
+        var kept = journal.Read(from: 7);
+
+        journal.Tail.MarkDeleted(Id, 6);
+        Assert.True(journal.Tail.TryShrink());
+        Assert.Equal(11, MebibytesOf(journal));
+        journal.Delete(6);
+
+        // The last deleted row is only marked.
+        Assert.Equal(7, MebibytesOf(journal));
+        Assert.Equal(
+            kept.Select(SHA256.HashData), Verify(journal.CopyTo(NewFolder())).Messages.Select(SHA256.HashData));
+    }
+
+    [Fact]
+    public void The_table_of_an_earlier_release_is_rewritten_only_when_that_is_quick()
+    {
+        var folder = NewFolder();
+        using (var earlier = WithMovedMebibytes(12))
+            earlier.CopyTo(folder);
+        SqliteRows.Of($"Data Source={DatabaseIn(folder)};Pooling=False", "PRAGMA auto_vacuum = NONE; VACUUM");
+        using var journal = new TailedJournal(folder);
+
+        journal.Delete(6);
+        Assert.Equal(12, MebibytesOf(journal));
+        journal.Delete(11);
+
+        Assert.Equal(2, MebibytesOf(journal));
+        Assert.Single(Verify(journal.CopyTo(NewFolder())).Messages);
+    }
+
+    [Fact]
+    public void A_start_returns_the_space_that_a_crash_has_left()
+    {
+        using var crashed = WithMovedMebibytes(4);
+        crashed.Tail.MarkDeleted(Id, 3);
+
+        using var journal = new TailedJournal(crashed.CopyTo(NewFolder()));
+
+        Assert.Equal(2, MebibytesOf(journal));
+    }
+
+    [Fact]
+    public void A_deleted_file_is_a_loss_while_its_rows_count()
+    {
+        using var journal = WithFullFiles(4);
+        var second = FilesIn(journal.Folder)[1];
+        journal.Delete(1);
+        Assert.Null(journal.Tail.Watch.FindLoss());
+
+        File.Delete(second);
+        Assert.Contains(Path.GetFileName(second), journal.Tail.Watch.FindLoss());
+        Assert.NotNull(journal.Tail.Watch.FindLossQuickly());
+
+        journal.Delete(2);
+        Assert.Null(journal.Tail.Watch.FindLossQuickly());
+        journal.Tail.Empty(() => true);
+        Assert.Null(journal.Tail.Watch.FindLoss());
     }
 
     /// <summary>Release 0.14 verifies the table alone in this way, and then stops without changing a file.</summary>
@@ -216,6 +280,24 @@ public sealed class JournalTailTests : IDisposable
 
     private static IReadOnlyList<string> Ask(TailedJournal journal, string column) => SqliteRows.Of(
         $"Data Source={DatabaseIn(journal.Folder)};Pooling=False", $"SELECT {column} FROM journal ORDER BY 1");
+
+    private static long MebibytesOf(TailedJournal journal) => new FileInfo(DatabaseIn(journal.Folder)).Length >> 20;
+
+    /// <summary>Returns a journal whose table has rows of 1 MiB, as after a clean stop.</summary>
+    private TailedJournal WithMovedMebibytes(int count)
+    {
+        var journal = new TailedJournal(NewFolder());
+        for (var i = 0; i < count; i++)
+        {
+            var row = new byte[1 << 20];
+            new Random(i).NextBytes(row);
+            journal.Write(row);
+        }
+
+        journal.Tail.Empty(() => true);
+        journal.Table.Checkpoint(SQLitePCL.raw.SQLITE_CHECKPOINT_TRUNCATE);
+        return journal;
+    }
 
     private string NewFolder() => Path.Combine(_root, $"{++_folders}");
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Health;
+using Akka.Zab.Journal;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 
@@ -14,7 +15,7 @@ internal sealed class LocalHealth(
     private static readonly TimeProvider Time = TimeProvider.System;
 
     private readonly DateTimeOffset _started = Time.GetUtcNow();
-    private readonly MissingFiles _missing = new(settings, system.Log);
+    private readonly MissingFiles _missing = new(settings, system.Log, TailWatch.Of(system));
     private volatile IReadOnlyList<PeerEvent> _events = [];
     private volatile Slowness? _slowness;
     private volatile string? _damagedFiles;

@@ -1,11 +1,12 @@
 using Akka.Event;
 using Akka.Zab.Health;
+using Akka.Zab.Journal;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Hosting;
 
 /// <summary>Finds files that were deleted or replaced under a running server, which keeps the open ones.</summary>
-internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
+internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log, TailWatch? tail = null)
 {
     private readonly WatchedFile[] _databases = DatabasesOf(settings);
 
@@ -22,10 +23,11 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
     public IReadOnlyList<ServerWarning> Warnings => _warnings;
 
     /// <summary>Returns a function for <see cref="PeerContext.FindMissingDatabase"/>. One caller at a time.</summary>
-    public static Func<string?> WatchDatabases(ZabSettings settings)
+    public static Func<string?> WatchDatabases(ZabSettings settings, TailWatch tail)
     {
         var databases = DatabasesOf(settings);
-        return () => databases.Select(static file => file.Check()).FirstOrDefault(static loss => loss is not null);
+        return () => databases.Select(static file => file.Check()).FirstOrDefault(static loss => loss is not null)
+            ?? tail.FindLossQuickly();
     }
 
     /// <summary>Looks for the files, and logs each new warning. One caller at a time.</summary>
@@ -33,8 +35,8 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
     {
         ServerWarning[] found =
         [
-            .. Find(_databases, ServerCondition.DataDeleted, isUrgent: true),
-            .. Find(_runtime, ServerCondition.RuntimeReplaced, isUrgent: false),
+            .. Find([.. LossesOf(_databases), tail?.FindLoss()], ServerCondition.DataDeleted, isUrgent: true),
+            .. Find(LossesOf(_runtime), ServerCondition.RuntimeReplaced, isUrgent: false),
         ];
         foreach (var warning in found.ExceptBy(_warnings.Select(static one => one.Title), static one => one.Title))
             log.Warning("{0}. {1}", warning.Title, warning.Detail);
@@ -47,8 +49,10 @@ internal sealed class MissingFiles(ZabSettings settings, ILoggingAdapter log)
             .Where(File.Exists).Select(static file => new WatchedFile(file, FileIdentity.FromKernel(file))),
     ];
 
-    private static IEnumerable<ServerWarning> Find(WatchedFile[] files, string title, bool isUrgent) =>
-        Array.ConvertAll(files, static file => file.Check()).OfType<string>().Take(1)
+    private static string?[] LossesOf(WatchedFile[] files) => Array.ConvertAll(files, static file => file.Check());
+
+    private static IEnumerable<ServerWarning> Find(string?[] losses, string title, bool isUrgent) =>
+        losses.OfType<string>().Take(1)
             .Select(loss => new ServerWarning(title, $"{loss} {ServerCondition.AdviceFor(title)}", isUrgent));
 
     private sealed class WatchedFile(string path, FileIdentity? opened)
