@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Akka.Zab.Journal;
 using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Host;
@@ -10,8 +11,6 @@ namespace Akka.Zab.Server.Host;
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
-    public const string TimeoutWarning = "The shutdown timed out; exiting without completing it.";
-
     /// <summary>Longer than a graceful shutdown, and shorter than the 10 s after which Docker kills a container.</summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(8);
 
@@ -20,13 +19,19 @@ internal sealed class StopSignal : IDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly PosixSignalRegistration[] _signals;
-    private readonly Timer _end = new(_ => End());
+    private readonly Timer _end;
 
     public StopSignal()
-        => _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM), Register(PosixSignal.SIGQUIT)];
+    {
+        _end = new Timer(_ => End());
+        _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM), Register(PosixSignal.SIGQUIT)];
+    }
 
     /// <summary>The longest time from the request to the exit.</summary>
     public TimeSpan ExitTimeout { get; init; } = ShutdownTimeout;
+
+    /// <summary>The server's SQLite journal, whose tail a complete stop moves; null for none.</summary>
+    public string? Journal { get; set; }
 
     public CancellationToken Token => _stop.Token;
 
@@ -65,6 +70,22 @@ internal sealed class StopSignal : IDisposable
         }).Start();
     };
 
+    /// <summary>Says that the stop is incomplete, and what it leaves.</summary>
+    public string TimeoutWarning()
+    {
+        const string Warning = "The shutdown timed out; exiting without completing it.";
+        try
+        {
+            return Journal is not null && TailFile.List(Journal).Count > 0
+                ? $"{Warning} {JournalTail.LeftBehind(Journal, "there was no time to move it")}"
+                : Warning;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return Warning;
+        }
+    }
+
     public void Dispose()
     {
         _end.Dispose();
@@ -85,9 +106,9 @@ internal sealed class StopSignal : IDisposable
         _stop.Cancel();
     }
 
-    private static void End()
+    private void End()
     {
-        ServerLog.WriteLast(static log => log.Warn(TimeoutWarning));
+        ServerLog.WriteLast(log => log.Warn(TimeoutWarning()));
         Environment.Exit(ExitCode.Ok);
     }
 }
