@@ -15,6 +15,12 @@ internal sealed record ContainerMemory(long TotalMiB, long HeapMiB)
     private const long SmallestMiB = 4 * ReserveMiB;
     private const long SmallestWithLowerHeapMiB = 256;
 
+    /// <summary>The limit that replaces .NET's default in a small container; null if the present one stays.</summary>
+    public long? LowerHeapMiB =>
+        TotalMiB is >= SmallestWithLowerHeapMiB and < SmallestMiB && Math.Abs(HeapMiB - (TotalMiB * 3 / 4)) <= 1
+            ? TotalMiB - ReserveMiB
+            : null;
+
     /// <summary>Reads the limits that the garbage collector applies to this process.</summary>
     public static ContainerMemory Read()
     {
@@ -29,6 +35,11 @@ internal sealed record ContainerMemory(long TotalMiB, long HeapMiB)
     /// <summary>Explains why a server must not start with these limits; null if it may.</summary>
     public string? FindRefusal()
     {
+        if (TotalMiB >= SmallestMiB && HeapMiB > TotalMiB)
+        {
+            return $"The heap limit of {HeapMiB} MiB exceeds the memory limit of {TotalMiB} MiB, so the server could "
+                + "be killed under load. Lower or remove DOTNET_GCHeapHardLimit, which .NET reads as hexadecimal.";
+        }
         if (HeapMiB == 0 || TotalMiB >= SmallestMiB || TotalMiB - HeapMiB >= ReserveMiB) return null;
         var lowerHeap = TotalMiB >= SmallestWithLowerHeapMiB
             ? $", or lower the heap limit to {TotalMiB - ReserveMiB} MiB with "

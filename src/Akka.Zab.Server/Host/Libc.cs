@@ -67,6 +67,12 @@ internal static class Libc
     public static extern int waitpid(int process, out int status, int options);
 
     [DllImport(Library)]
+    public static extern int setenv(byte[] name, byte[] value, int overwrite);
+
+    [DllImport(Library)]
+    public static extern int execv(byte[] path, nint[] arguments);
+
+    [DllImport(Library)]
     public static extern int setsid();
 
     [DllImport(Library)]

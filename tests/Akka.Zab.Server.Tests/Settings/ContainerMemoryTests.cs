@@ -23,9 +23,11 @@ public sealed class ContainerMemoryTests : IDisposable
     // Kubernetes' 500M.
     [InlineData(477, 357, false)]
     [InlineData(1024, 972, false)]
+    [InlineData(512, 16_384, true)]
     [InlineData(16_384, 64, false)]
     [InlineData(400, 0, false)]
-    public void Only_a_small_container_without_room_beside_the_heap_is_refused(long total, long heap, bool isRefused) =>
+    public void A_heap_above_the_container_or_too_large_for_a_small_one_is_refused(
+        long total, long heap, bool isRefused) =>
         Assert.Equal(isRefused, new ContainerMemory(total, heap).FindRefusal() is not null);
 
     [Theory]
@@ -57,7 +59,7 @@ public sealed class ContainerMemoryTests : IDisposable
     [Trait("Tier", "System")]
     public async Task Both_remedies_of_the_refusal_are_accepted()
     {
-        await using var refused = Start(["check"], containerMiB: 256);
+        await using var refused = Start(["check"], containerMiB: 256, heapLimit: "0xF000000");
         var advice = Regex.Match(await refused.LineAsync("too small"), @"at least (\d+) MiB.*HardLimit=(\w+)").Groups;
 
         await using var larger = Start(["check"], long.Parse(advice[1].Value, CultureInfo.InvariantCulture));
@@ -65,6 +67,16 @@ public sealed class ContainerMemoryTests : IDisposable
 
         Assert.Equal(ExitCode.Ok, await larger.ExitAsync());
         Assert.Equal(ExitCode.Ok, await lowerHeap.ExitAsync());
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task A_small_container_gets_a_lower_heap_limit_than_the_default()
+    {
+        await using var zab = Start(["server", "--config"], containerMiB: 256);
+
+        // With the default heap of 192 MiB, the start would be refused.
+        await zab.LineAsync("ZooKeeper clients");
     }
 
     /// <summary>The runtime treats this variable as the limit of a container.</summary>
