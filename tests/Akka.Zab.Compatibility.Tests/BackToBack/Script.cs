@@ -356,7 +356,9 @@ internal sealed partial class Script(int seed, PairSettings pair)
     {
         var before = _random.Next(40);
         var lists = Enumerable.Range(0, 5).Select(list => Enumerable.Range(0, _random.Next(5)).Select(_ => Ordinary())
-            .Where(path => WatchKind(session, path) == (list < 3 ? 0 : list - 2)).Distinct().ToList()).ToList();
+            .Where(path => WatchKind(session, path) == (list < 3 ? 0 : list - 2))
+            // ZooKeeper before 3.8.7 sends the late events of znodes that the client may not read.
+            .Where(path => list >= 3 || EverybodyReads(path)).Distinct().ToList()).ToList();
         return new Operation(second ? Op.SetWatches2 : Op.SetWatches, body =>
         {
             body.ZxidBefore("since", before).Paths("data", lists[0]).Paths("exist", lists[1]).Paths("child", lists[2]);
