@@ -17,8 +17,9 @@ internal sealed partial class Script
 
     static readonly string[] _limits =
     [
-        "count=-1,bytes=-1=;byteHardLimit=100;countHardLimit=6", "count=5,bytes=100",
-        "count=3,bytes=3=;byteHardLimit=-1;countHardLimit=4", "count=-1,bytes=-1=;byteHardLimit=300;countHardLimit=-1",
+        // The hard limit of bytes never falls below the usage, where only ZooKeeper refuses a smaller value.
+        "count=-1,bytes=-1=;byteHardLimit=100;countHardLimit=6", "count=5,bytes=100=;byteHardLimit=100",
+        "count=3,bytes=3=;byteHardLimit=100;countHardLimit=4", "count=-1,bytes=-1=;byteHardLimit=100;countHardLimit=-1",
     ];
 
     static readonly (int, string?, string?)[] _aclEntries =

@@ -39,9 +39,10 @@ internal sealed partial class TreeEdit
         return null;
     }
 
-    /// <summary>Whether a hard limit forbids that a znode has so many bytes of data.</summary>
+    /// <summary>Whether a hard limit forbids that a znode has so many bytes of data. It never forbids fewer.</summary>
     internal bool IsForbiddenToSet(string path, int bytes) => state.Quotas.Count > 0
-        && IsForbidden(path, new QuotaUsage(0, bytes - (TryGet(path, out var znode) ? znode.DataInPlace.Length : 0)));
+        && bytes - (TryGet(path, out var znode) ? znode.DataInPlace.Length : 0) is > 0 and var more
+        && IsForbidden(path, new QuotaUsage(0, more));
 
     /// <summary>True if the path's own quota has a hard limit that forbids this change.</summary>
     internal bool IsForbiddenAt(string path, in QuotaUsage more)
