@@ -85,7 +85,8 @@ public sealed class QuorumTrustTests
         using var inbound = await listener.AcceptTcpClientAsync();
 
         var failures = await Task.WhenAll(
-            Record.ExceptionAsync(() => tls.ConnectAsync(outbound.GetStream(), new Address("ssl.tcp", "zab", host, 1), default)),
+            Record.ExceptionAsync(
+                () => tls.ConnectAsync(outbound.GetStream(), new Address("ssl.tcp", "zab", host, 1), default)),
             Record.ExceptionAsync(() => tls.AcceptAsync(inbound.GetStream(), "peer", default)));
 
         return failures[0] is null;
