@@ -23,7 +23,7 @@ internal enum EvictionReason
     /// <summary>It has a session, but another member has not reached it for too long.</summary>
     Unreachable,
 
-    /// <summary>It has a session, although the cluster has downed it.</summary>
+    /// <summary>The cluster has downed it without an eviction.</summary>
     Downed,
 }
 
@@ -44,6 +44,6 @@ internal sealed record Eviction(UniqueAddress Node, EvictionReason Reason)
         EvictionReason.NoSession => "It had no session, so it could hold no lease.",
         EvictionReason.BrokenLink => "It had a session, but its link to the evicting node was broken.",
         EvictionReason.Unreachable => "It had a session, but another node could not reach it.",
-        _ => "It was downed before its session ended, as by an operator or a restart at its address.",
+        _ => "It was downed, as by an operator or a restart at its address.",
     };
 }

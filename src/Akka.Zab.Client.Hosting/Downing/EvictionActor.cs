@@ -31,6 +31,7 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
     private readonly RemovalMargin _margin;
     private readonly LeasedMembers _leased;
     private Accusation[] _accusations = [];
+    private Member[] _downing = [];
     private TimeSpan? _cutOffAt;
     private bool _hasBeenUp;
     private bool _isWriting;
@@ -103,7 +104,7 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         var chosen = _planner.Observe(ViewOf(state, active, mayEvict), Now);
         if (_isWriting || !mayEvict) return;
         Eviction[] evictions =
-            [.. chosen, .. _peers.Returned.Select(static node => new Eviction(node, EvictionReason.Downed))];
+            [.. chosen, .. _peers.Unrecorded.Select(static node => new Eviction(node, EvictionReason.Downed))];
         if (evictions.Length == 0) return;
         _isWriting = true;
         _znodes.TryEvictAsync(evictions).PipeTo(
@@ -168,11 +169,14 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         var evicted = Array.FindAll(active, member => _peers.Find(member.UniqueAddress) is { IsEvicted: true });
         foreach (var member in evicted)
         {
-            _log.Warning("Downing {0}. {1}", member.Address, Describe(_peers.Find(member.UniqueAddress)!));
+            // The cluster's state may not show the last call yet.
+            if (!_downing.Contains(member))
+                _log.Warning("Downing {0}. {1}", member.Address, Describe(_peers.Find(member.UniqueAddress)!));
             RelayEviction(member);
             _cluster.Down(member.Address);
             if (!Misses(member)) ApplicationFailureDetector.AccuseIfClosedAsync(_cluster, member).Forget();
         }
+        _downing = evicted;
         if (evicted.Length == 0) return;
         // A server that has failed with them would keep them from being removed.
         foreach (var server in active.Where(member => member.IsServer() && Misses(member)))

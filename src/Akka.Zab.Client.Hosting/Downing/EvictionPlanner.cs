@@ -14,6 +14,8 @@ internal sealed class EvictionPlanner(EvictionRules rules)
     private TimeSpan? _observedAt;
     private TimeSpan _connectedAt;
     private bool _hasCutLink;
+    private bool _hasBeenConnected;
+    private bool _hasHadOutage;
 
     /// <summary>Records a view, and returns the nodes to evict now.</summary>
     /// <param name="view">The present view.</param>
@@ -23,7 +25,8 @@ internal sealed class EvictionPlanner(EvictionRules rules)
         // A paused process has not seen what happened meanwhile.
         var gap = now - _observedAt;
         var isContinuous = gap <= UsualGap || gap <= rules.StableAfter / 4;
-        if (!view.IsConnected || !isContinuous) _connectedAt = now;
+        if (!view.IsConnected || !isContinuous) (_connectedAt, _hasHadOutage) = (now, _hasBeenConnected);
+        _hasBeenConnected |= view.IsConnected;
         _observedAt = now;
         var links = BrokenLinks(view);
         var own = links[view.Self].ToHashSet();
@@ -31,7 +34,7 @@ internal sealed class EvictionPlanner(EvictionRules rules)
         _missing.Update(view.Peers.Where(static peer => !peer.HasZnode), now);
         _broken.Update(view.Peers.Where(peer => own.Contains(peer.Address)), now);
         return rules.Choose(
-            new(view.Status, now - _connectedAt, own.Count, _hasCutLink),
+            new(view.Status, now - _connectedAt, own.Count, _hasCutLink, view.IsConnected && !_hasHadOutage),
             [
                 .. view.Peers.Select(peer => new EvictionRules.Suspect(
                     peer, _unreachable.Of(peer, now), _missing.Of(peer, now), _broken.Of(peer, now),

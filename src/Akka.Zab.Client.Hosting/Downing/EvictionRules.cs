@@ -19,7 +19,8 @@ internal sealed record EvictionRules(TimeSpan StableAfter, TimeSpan SessionTimeo
         var wait = isUp ? StableAfter : 2 * StableAfter;
         var remaining = 1 + others.Count(
             static other => other.Peer is { HasZnode: true, IsUnreachable: false, SeemsCrashed: false });
-        var mayHurry = 2 * remaining > others.Count && self.Connected >= wait / 2;
+        var halfRemain = 2 * remaining > others.Count;
+        var mayHurry = halfRemain && self.Connected >= wait / 2;
         return
         [
             .. from other in others
@@ -30,10 +31,10 @@ internal sealed record EvictionRules(TimeSpan StableAfter, TimeSpan SessionTimeo
                select new Eviction(other.Peer.Address, reason.Value),
         ];
 
-        // A node that has left closes its port before the gossip says so. One that starts need not wait for the earlier
-        // process of its own host.
+        // A node that has left closes its port before the gossip says so. One that has just come up has not returned
+        // from an outage, and one that is still joining need not wait for the earlier process of its own host.
         bool HasCrashed(ClusterView.Peer peer) => peer.SeemsCrashed && (peer.IsUnreachable || !peer.IsLeaving)
-            && (mayHurry || (!isUp && peer.IsNeighbour));
+            && (mayHurry || (isUp ? halfRemain && self.IsFirstConnection : peer.IsNeighbour));
 
         EvictionReason? WithoutSession(Suspect other)
         {
@@ -65,7 +66,9 @@ internal sealed record EvictionRules(TimeSpan StableAfter, TimeSpan SessionTimeo
     /// <param name="Connected">How long it has had its znode and a server, without a break.</param>
     /// <param name="BrokenLinks">Its broken links to nodes that have a znode.</param>
     /// <param name="HasCutLink">True if it has evicted a node for a broken link before.</param>
-    public sealed record Observer(MemberStatus Status, TimeSpan Connected, int BrokenLinks, bool HasCutLink);
+    /// <param name="IsFirstConnection">True if it has had no break since its start.</param>
+    public sealed record Observer(
+        MemberStatus Status, TimeSpan Connected, int BrokenLinks, bool HasCutLink, bool IsFirstConnection);
 
     /// <summary>Another node. A duration is null if the node does not have that fault.</summary>
     /// <param name="Peer">Its present state.</param>

@@ -12,6 +12,7 @@ internal sealed class NodeWatch : IDisposable
     private volatile ZnodeState? _presence;
     private volatile ZnodeState? _permit;
     private volatile ZnodeState? _record;
+    private volatile bool _wasEvicted;
 
     /// <param name="sessions">The sessions that read the znodes.</param>
     /// <param name="paths">Their paths.</param>
@@ -34,6 +35,7 @@ internal sealed class NodeWatch : IDisposable
             await foreach (var state in states.ConfigureAwait(false))
             {
                 publish(state);
+                if (IsEvicted) _wasEvicted = true;
                 if (IsLoaded && (LacksPermit || IsEvicted)) onFault?.Invoke();
             }
         }
@@ -54,6 +56,9 @@ internal sealed class NodeWatch : IDisposable
 
     /// <summary>True if the node has an eviction record.</summary>
     public bool IsEvicted => _record is { Exists: true };
+
+    /// <summary>True if it has had one, which may have been deleted since.</summary>
+    public bool WasEvicted => _wasEvicted;
 
     /// <summary>The content of the eviction record; null if there is none, or it is malformed.</summary>
     public EvictionRecord? Record => _record is { Exists: true, Data: var data } ? EvictionRecord.Parse(data) : null;

@@ -16,9 +16,10 @@ internal sealed class PeerWatches(NodeZnodes znodes, Action onFault) : IDisposab
     private readonly Dictionary<UniqueAddress, (NodeWatch Watch, PeerPort Port)> _members = [];
     private readonly OrderedDictionary<UniqueAddress, NodeWatch> _downed = [];
 
-    /// <summary>The downed nodes that have a session, and no record.</summary>
-    public IEnumerable<UniqueAddress> Returned => _downed
-        .Where(static node => node.Value is { IsLoaded: true, HasZnode: true, IsEvicted: false })
+    /// <summary>The downed nodes that need a record: to free their leases, or because they have returned.</summary>
+    public IEnumerable<UniqueAddress> Unrecorded => _downed
+        .Where(static node => node.Value is { IsLoaded: true, IsEvicted: false })
+        .Where(static node => node.Value.HasZnode || !node.Value.WasEvicted)
         .Select(static node => node.Key);
 
     /// <summary>Returns a member's watch; null if it is no application node, or has been downed.</summary>

@@ -23,8 +23,19 @@ public sealed class EvictionRulesTests
     public void A_node_without_a_permit_whose_port_is_closed_goes_at_once_if_half_of_the_nodes_remain()
     {
         Assert.Equal((0, EvictionReason.Crashed), FirstEviction(View(Closed)));
-        Assert.Equal(10, FirstEviction(View(Closed), connectedFor: 0).After);
         Assert.Equal(Never, FirstEviction(View(Closed, Closed with { Address = Node(2) })).After);
+    }
+
+    [Theory, InlineData(false, 0), InlineData(true, 9)]
+    public void A_node_that_has_just_connected_waits_for_a_closed_port_only_after_an_outage(bool hadOutage, int after)
+    {
+        var planner = new EvictionPlanner(new(TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(10)));
+        planner.Observe(View() with { IsConnected = hadOutage }, TimeSpan.FromSeconds(-2));
+        planner.Observe(View() with { IsConnected = false }, TimeSpan.FromSeconds(-1));
+
+        Assert.Equal(
+            after,
+            Enumerable.Range(0, 60).First(at => planner.Observe(View(Closed), TimeSpan.FromSeconds(at)).Length > 0));
     }
 
     [Fact]
@@ -34,7 +45,7 @@ public sealed class EvictionRulesTests
 
         Assert.Equal(0, FirstEviction(View(neighbour) with { Status = MemberStatus.Joining }, connectedFor: 0).After);
         Assert.Equal(20, FirstEviction(View(Closed) with { Status = MemberStatus.Joining }, connectedFor: 0).After);
-        Assert.Equal(10, FirstEviction(View(neighbour), connectedFor: 0).After);
+        Assert.Equal(Never, FirstEviction(View(neighbour, neighbour with { Address = Node(2) })).After);
     }
 
     [Fact]

@@ -123,6 +123,20 @@ public sealed class EvictionTests
         await evicted.System.WhenTerminated.WaitAsync(Hang.Limit);
     }
 
+    /// <summary>Only the record frees its leases. It has no server, and so no znode.</summary>
+    [Fact]
+    public async Task A_downed_node_without_a_session_gets_a_record()
+    {
+        await using var site = await EvictionSite.StartAsync(stableAfter: "1h");
+        var healthy = await site.JoinAsync();
+        var nowhere = $"akka.zab-lease.connect-string = \"127.0.0.1:{FreePorts.One()}\"";
+        var downed = await site.JoinAsync(akka => akka.AddHocon(nowhere, HoconAddMode.Prepend));
+
+        healthy.Node.Down(downed.Node.SelfAddress);
+
+        await site.ExistsAsync(EvictionSite.PathOf(downed, "evicted"));
+    }
+
     /// <summary>A probe can time out on a busy machine. Without the probes, every request would wait for 3 s.</summary>
     [Fact]
     public async Task A_server_does_not_keep_a_joiner_waiting_for_nodes_whose_ports_are_closed()
