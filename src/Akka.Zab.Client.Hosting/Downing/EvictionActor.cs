@@ -20,6 +20,9 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RecordLifetime = TimeSpan.FromDays(1);
 
+    // The evicting node goes first, because concurrent changes of the gossip take longer to converge.
+    private static readonly TimeSpan TimeToDown = TimeSpan.FromSeconds(1);
+
     // A node seems cut off for a moment after a pause.
     private static readonly TimeSpan TimeToResume = TimeSpan.FromSeconds(1);
 
@@ -166,7 +169,8 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
 
     private void DownEvicted(Member[] active)
     {
-        var evicted = Array.FindAll(active, member => _peers.Find(member.UniqueAddress) is { IsEvicted: true });
+        var evicted = Array.FindAll(active, member => _peers.Find(member.UniqueAddress) is { IsEvicted: true } watch
+            && (watch.Record?.By == $"{_cluster.SelfAddress}" || watch.EvictedFor >= TimeToDown));
         foreach (var member in evicted)
         {
             // The cluster's state may not show the last call yet.
@@ -200,7 +204,8 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
                 IsUp = member.Status == MemberStatus.Up,
                 IsEarly = member.HasRole(ClusterNames.EarlyDowningRole),
                 IsLeaving = member.Status == MemberStatus.Leaving,
-                SeemsCrashed = _peers.PortOf(member.UniqueAddress)!.SeemsClosed(isConnected && watch.LacksPermit, Now),
+                SeemsCrashed = _peers.PortOf(member.UniqueAddress)!
+                    .SeemsClosed(isConnected && watch.LacksPermit, isConnected && isUnreachable, Now),
                 IsNeighbour = member.Address.Host == self.Address.Host,
             };
         var own = active.Where(member => IsPeer(member) && Misses(member))

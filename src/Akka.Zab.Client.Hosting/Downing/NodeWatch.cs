@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Cluster;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
@@ -12,7 +13,7 @@ internal sealed class NodeWatch : IDisposable
     private volatile ZnodeState? _presence;
     private volatile ZnodeState? _permit;
     private volatile ZnodeState? _record;
-    private volatile bool _wasEvicted;
+    private long _evictedAt;
 
     /// <param name="sessions">The sessions that read the znodes.</param>
     /// <param name="paths">Their paths.</param>
@@ -35,7 +36,7 @@ internal sealed class NodeWatch : IDisposable
             await foreach (var state in states.ConfigureAwait(false))
             {
                 publish(state);
-                if (IsEvicted) _wasEvicted = true;
+                if (IsEvicted) Interlocked.CompareExchange(ref _evictedAt, Stopwatch.GetTimestamp(), 0);
                 if (IsLoaded && (LacksPermit || IsEvicted)) onFault?.Invoke();
             }
         }
@@ -57,8 +58,9 @@ internal sealed class NodeWatch : IDisposable
     /// <summary>True if the node has an eviction record.</summary>
     public bool IsEvicted => _record is { Exists: true };
 
-    /// <summary>True if it has had one, which may have been deleted since.</summary>
-    public bool WasEvicted => _wasEvicted;
+    /// <summary>The time since its first record was read, which may have been deleted since; null before.</summary>
+    public TimeSpan? EvictedFor =>
+        Volatile.Read(ref _evictedAt) is not 0 and var at ? Stopwatch.GetElapsedTime(at) : null;
 
     /// <summary>The content of the eviction record; null if there is none, or it is malformed.</summary>
     public EvictionRecord? Record => _record is { Exists: true, Data: var data } ? EvictionRecord.Parse(data) : null;

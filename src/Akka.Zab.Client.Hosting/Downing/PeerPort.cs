@@ -9,26 +9,39 @@ namespace Akka.Zab.Hosting;
 internal sealed class PeerPort(Address node, TimeSpan hangUpLifetime, Action onResult)
 {
     // The probes must not fill a paused node's backlog, because Windows would then refuse them.
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AfterOpen = TimeSpan.FromSeconds(3), AfterClosed = TimeSpan.FromSeconds(0.5);
 
     private Task<bool>? _probe;
-    private TimeSpan _probedAt;
+    private bool _isClosed;
+    private TimeSpan _nextProbeAt;
     private TimeSpan? _hungUpAt;
 
     /// <summary>Notes that a connection has ended while the node still answered heartbeats.</summary>
     public void OnHungUp(TimeSpan now) => _hungUpAt = now;
 
-    /// <summary>Returns the result of a recent probe, and starts one if there is none.</summary>
-    /// <param name="isSuspected">False if the node has its permit; it is then never probed.</param>
+    /// <summary>Returns the result of the latest probe, and starts the next one if that is due.</summary>
+    /// <param name="isSuspected">False if the node has its permit. The result is then false too.</param>
+    /// <param name="isUnreachable">True if it misses heartbeats.</param>
     /// <param name="now">The monotonic time.</param>
-    public bool SeemsClosed(bool isSuspected, TimeSpan now)
+    public bool SeemsClosed(bool isSuspected, bool isUnreachable, TimeSpan now)
     {
-        if (!isSuspected || now - _probedAt > Interval) _probe = null;
-        if (isSuspected && _probe is null)
+        var hasHungUp = now - _hungUpAt < hangUpLifetime;
+        // Silence takes time to show, so its probes begin before the permit expires.
+        if (!isSuspected && !(hasHungUp && isUnreachable))
         {
-            (_probe, _probedAt) = (PortProbe.IsClosedAsync(node, countsSilence: now - _hungUpAt < hangUpLifetime), now);
+            (_probe, _isClosed, _nextProbeAt) = (null, false, now);
+            return false;
+        }
+        if (_probe is { IsCompleted: true } ended)
+        {
+            (_probe, _isClosed) = (null, ended is { IsCompletedSuccessfully: true, Result: true });
+            _nextProbeAt = now + (_isClosed ? AfterClosed : AfterOpen);
+        }
+        if (_probe is null && now >= _nextProbeAt)
+        {
+            _probe = PortProbe.IsClosedAsync(node, countsSilence: hasHungUp);
             _probe.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(onResult);
         }
-        return _probe is { IsCompletedSuccessfully: true, Result: true };
+        return isSuspected && _isClosed;
     }
 }

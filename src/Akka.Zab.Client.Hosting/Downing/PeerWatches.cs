@@ -19,7 +19,7 @@ internal sealed class PeerWatches(NodeZnodes znodes, Action onFault) : IDisposab
     /// <summary>The downed nodes that need a record: to free their leases, or because they have returned.</summary>
     public IEnumerable<UniqueAddress> Unrecorded => _downed
         .Where(static node => node.Value is { IsLoaded: true, IsEvicted: false })
-        .Where(static node => node.Value.HasZnode || !node.Value.WasEvicted)
+        .Where(static node => node.Value.HasZnode || node.Value.EvictedFor is null)
         .Select(static node => node.Key);
 
     /// <summary>Returns a member's watch; null if it is no application node, or has been downed.</summary>

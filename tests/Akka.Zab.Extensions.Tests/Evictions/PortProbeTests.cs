@@ -37,14 +37,15 @@ public sealed class PortProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_peer_is_probed_only_while_it_lacks_its_permit()
+    public async Task A_closed_port_counts_only_while_the_peer_lacks_its_permit()
     {
         var port = new PeerPort(At(FreePorts.One()), TimeSpan.FromSeconds(12), static () => { });
         var now = TimeSpan.Zero;
 
-        await Poll.UntilAsync(() => port.SeemsClosed(true, now += TimeSpan.FromMilliseconds(100)), Hang.Limit);
+        await Poll.UntilAsync(() => port.SeemsClosed(true, true, now += TimeSpan.FromMilliseconds(100)), Hang.Limit);
 
-        Assert.False(port.SeemsClosed(isSuspected: false, now));
+        port.OnHungUp(now);
+        Assert.False(port.SeemsClosed(isSuspected: false, isUnreachable: true, now));
     }
 
     private static Address At(int port) => new("akka.tcp", "orders", "127.0.0.1", port);
