@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Akka.Cluster;
 using Akka.Zab.Client;
@@ -37,8 +38,12 @@ internal sealed class ForfeitedHolds(Cluster.Cluster cluster, NodeZnodes znodes)
         }
     }
 
-    private static ValueTask<ZnodeState> UntilAsync(ZabClient zab, string path, bool exists, CancellationToken token) =>
-        zab.WatchZnodeAsync(path, rechecks: false, token).FirstAsync(state => state.Exists == exists, token);
+    private static async Task<ZnodeState> UntilAsync(ZabClient zab, string path, bool exists, CancellationToken token)
+    {
+        await foreach (var state in zab.WatchZnodeAsync(path, rechecks: false, token).ConfigureAwait(false))
+            if (state.Exists == exists) return state;
+        throw new UnreachableException("A watch ends only with an exception.");
+    }
 
     private async Task WhenForfeitedAsync(ZabClient zab, UniqueAddress holder, CancellationToken token)
     {
@@ -51,8 +56,8 @@ internal sealed class ForfeitedHolds(Cluster.Cluster cluster, NodeZnodes znodes)
                 await znodes.TryEvictAsync([new(holder, EvictionReason.Crashed)]).ConfigureAwait(false);
             using var recheck = CancellationTokenSource.CreateLinkedTokenSource(token);
             recheck.CancelAfter(RecheckInterval);
-            await ((Task)UntilAsync(zab, record, true, recheck.Token).AsTask())
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Task recorded = UntilAsync(zab, record, true, recheck.Token);
+            await recorded.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task<bool> ExistsAsync(string path) =>
