@@ -54,6 +54,8 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         if (Accusation.FindEvent("A node with broken links may evict several healthy ones.", _log) is { } accusations)
             Receive(accusations, change => { _accusations = Accusation.ListedBy(change); });
         Receive<ClusterEvent.IMemberEvent>(OnMemberEvent);
+        // The removal of all members follows, which must not count as their downing.
+        Receive<ClusterEvent.ClusterShuttingDown>(_ => Context.Stop(Self));
         Receive<ClusterEvent.IClusterDomainEvent>(static _ => { });
     }
 

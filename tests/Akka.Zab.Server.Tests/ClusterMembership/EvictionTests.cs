@@ -137,6 +137,25 @@ public sealed class EvictionTests
         await site.ExistsAsync(EvictionSite.PathOf(downed, "evicted"));
     }
 
+    [Fact]
+    public async Task A_removal_without_a_leave_gets_a_record_unless_the_observers_cluster_shuts_down()
+    {
+        await using var site = await EvictionSite.StartAsync(stableAfter: "1h");
+        var (observer, removed, healthy) = (await site.JoinAsync(), await site.JoinAsync(), await site.JoinAsync());
+        var actor = observer.SystemActor("zab-eviction");
+
+        actor.Tell(RemovalOf(removed));
+        await site.ExistsAsync(EvictionSite.PathOf(removed, "evicted"));
+        actor.Tell(ClusterEvent.ClusterShuttingDown.Instance);
+        actor.Tell(RemovalOf(healthy));
+
+        await actor.WatchAsync().WaitAsync(Hang.Limit);
+        Assert.Null(await site.Zab.ExistsAsync(EvictionSite.PathOf(healthy, "evicted")));
+
+        static ClusterEvent.MemberRemoved RemovalOf(HostedApplication node) =>
+            new(node.Node.SelfMember.Copy(MemberStatus.Removed), MemberStatus.Up);
+    }
+
     /// <summary>A probe can time out on a busy machine. Without the probes, every request would wait for 3 s.</summary>
     [Fact]
     public async Task A_server_does_not_keep_a_joiner_waiting_for_nodes_whose_ports_are_closed()
