@@ -109,8 +109,9 @@ public sealed class AkkaKeysTests : IDisposable
     [InlineData("remote.untrusted-mode", "off", true)]
     [InlineData($"{Tcp}.port", "2552", true)]
     [InlineData("scheduler.tick-duration", "10ms", true)]
+    [InlineData("cluster.gossip-interval", "1s", true)]
     [InlineData("loglevel", "INFO", false)]
-    [InlineData("cluster.gossip-interval", "1s", false)]
+    [InlineData("cluster.gossip-time-to-live", "2s", false)]
     public async Task The_check_lists_a_default_of_Akka_that_replaces_the_servers(string key, string value, bool lists)
     {
         var (_, output, _) = await InProcessCommand.RunAsync("check", Write($"{key} = {value}"));
