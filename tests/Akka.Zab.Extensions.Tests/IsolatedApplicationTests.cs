@@ -53,13 +53,14 @@ public sealed class IsolatedApplicationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_with_early_downing_keeps_its_znode_in_the_test_ensemble()
+    public async Task A_node_with_early_downing_keeps_its_znodes_in_the_test_ensemble()
     {
         using var host = await StartAsync(redirectsFirst: false, services =>
             services.AddAkka("orders", akka => WaitsForCluster(akka).WithZabSeedNodes(Real).WithZabDowning()));
         var zab = await _ensemble.ConnectAsync();
 
-        await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/leases"))?.ChildCount == 1);
+        // They are its own znode, its permit, and the marker of its session.
+        await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/leases"))?.ChildCount == 3);
         await host.StopAsync();
 
         await OneServer.UntilAsync(async () => (await zab.ExistsAsync("/leases"))?.ChildCount == 0);
