@@ -97,8 +97,15 @@ public sealed class AuthenticationTests : IAsyncLifetime
         squatter.ActorSelection($"{server.Address}/user/zab/standing").Tell(new HealthProbe(0), actor);
         await server.WarnsAsync("has not proved that it has akka.zab.secret");
         var there = server.System.Provider.ResolveActorRef($"{server.Address.WithPort(ports[1])}/user/inbox");
-        there.Tell(new Propose(1, 1, 1, 1, [1], 0));
-        there.Tell("anybody may read this");
+        // The server has dialled that address before it was open, and drops messages while it is gated.
+        await Poll.UntilAsync(
+            () =>
+            {
+                there.Tell(new Propose(1, 1, 1, 1, [1], 0));
+                there.Tell("anybody may read this");
+                return inbox.Reader.Count > 0;
+            },
+            Hang.Limit);
 
         Assert.Equal("anybody may read this", await inbox.Reader.ReadAsync().AsTask().WaitAsync(Hang.Limit));
     }
