@@ -123,18 +123,22 @@ internal sealed class EvictionActor : ReceiveActor, IWithTimers
         if (state.Members.FirstOrDefault(member => member.Address == address) is { } peer
             && _cluster.SelfMember.IsCounted() && !Misses(peer) && !state.Unreachable.Contains(peer))
         {
-            _peers.PortOf(peer.UniqueAddress)?.OnHungUp(Now);
+            _peers.PortOf(peer.UniqueAddress)?.HungUpAt = Now;
         }
     }
 
     // With WithZabDowning, the others evict such a node before its leases are lost, and PostStop should precede that.
+    // Behind a restarting proxy they only wait: Akka.Remote loses a Terminated message if its connection is refused.
     private void StopActorsIfCutOff(Member[] active)
     {
         var permit = NodePermit.Of(Context.System);
         var isCutOff = _cluster.SelfRoles.Contains(ClusterNames.EarlyDowningRole) && !permit.IsValid
-            && !_znodes.IsConnected && active.Any(member => IsPeer(member) && Misses(member));
+            && !_znodes.IsConnected && active.Any(IsSilent);
         _cutOffAt = isCutOff ? _cutOffAt ?? Now : null;
         if (Now - _cutOffAt >= TimeToResume) permit.LoseHolds();
+
+        bool IsSilent(Member member) => IsPeer(member) && Misses(member)
+            && !(Now - _peers.PortOf(member.UniqueAddress)?.HungUpAt < _cluster.StableAfter());
     }
 
     private void OnWritten(Written written)

@@ -14,10 +14,9 @@ internal sealed class PeerPort(Address node, TimeSpan hangUpLifetime, Action onR
     private Task<bool>? _probe;
     private bool _isClosed;
     private TimeSpan _nextProbeAt;
-    private TimeSpan? _hungUpAt;
 
-    /// <summary>Notes that a connection has ended while the node still answered heartbeats.</summary>
-    public void OnHungUp(TimeSpan now) => _hungUpAt = now;
+    /// <summary>When a connection has last ended while the node still answered heartbeats; null if never.</summary>
+    public TimeSpan? HungUpAt { get; set; }
 
     /// <summary>Returns the result of the latest probe, and starts the next one if that is due.</summary>
     /// <param name="isSuspected">False if the node has its permit. The result is then false too.</param>
@@ -25,7 +24,7 @@ internal sealed class PeerPort(Address node, TimeSpan hangUpLifetime, Action onR
     /// <param name="now">The monotonic time.</param>
     public bool SeemsClosed(bool isSuspected, bool isUnreachable, TimeSpan now)
     {
-        var hasHungUp = now - _hungUpAt < hangUpLifetime;
+        var hasHungUp = now - HungUpAt < hangUpLifetime;
         // Silence takes time to show, so its probes begin before the permit expires.
         if (!isSuspected && !(hasHungUp && isUnreachable))
         {

@@ -44,7 +44,7 @@ public sealed class PortProbeTests : IDisposable
 
         await Poll.UntilAsync(() => port.SeemsClosed(true, true, now += TimeSpan.FromMilliseconds(100)), Hang.Limit);
 
-        port.OnHungUp(now);
+        port.HungUpAt = now;
         Assert.False(port.SeemsClosed(isSuspected: false, isUnreachable: true, now));
     }
 

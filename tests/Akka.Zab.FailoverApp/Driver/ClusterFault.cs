@@ -74,6 +74,9 @@ public sealed record ClusterFault(string Title, int Nodes, Func<FailoverSite, in
         for (var restarts = 0; restarts < 2 || !site.IsServed(nodes[1..]); restarts++)
         {
             if (NodeEvent.Now - began > Hang.Limit) throw new TimeoutException("The crash loop stalls the others.");
+            await site.KillAsync(nodes[0]);
+            // A supervisor backs off. Otherwise some member is always dead, and sharding cannot read its state.
+            await Task.Delay(TimeSpan.FromSeconds(2 * restarts));
             await site.RestartAsync(nodes[0], onNewPort: true);
             await site.UntilAsync("it has started", nodes, () => Task.FromResult(site.HasStarted(nodes[0])));
             await Task.Delay(TimeSpan.FromSeconds(4));
