@@ -36,7 +36,7 @@ public sealed class NodeProgramTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task It_runs_against_zab_init_with_the_printed_settings_and_two_sessions_for_each_node()
+    public async Task It_runs_against_zab_init_with_the_printed_settings_and_three_sessions_for_each_node()
     {
         await using var production = new SecuredEnsemble { Options = ["--seed-nodes-for", "orders"] };
         await production.StartAsync();
@@ -48,7 +48,7 @@ public sealed class NodeProgramTests : IAsyncLifetime
         using var status = JsonDocument.Parse(await production.RunAsync("status", "--json"));
         Assert.All(
             status.RootElement.EnumerateArray(),
-            server => Assert.InRange(server.GetProperty("sessions").GetInt32(), 4, 6));
+            server => Assert.InRange(server.GetProperty("sessions").GetInt32(), 7, 9));
         await StopsAsync();
     }
 
